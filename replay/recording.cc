@@ -73,11 +73,12 @@ absl::StatusOr<Recording> RecordSeed(const SeededRuns& runs, std::uint64_t seed)
 
 absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
                                          const scenario::Scenario& scenario) {
-  const auto spec = SpecOfScenario(protocol, scenario);
+  auto spec = SpecOfScenario(protocol, scenario);
   if (!spec.ok()) return spec.status();
+  const auto shared = std::make_shared<const scenario::Scenario>(scenario);
+  ShortenIfStuck(protocol, shared, *spec);
   DecisionRecorder recorder(spec->settings.entropy_salt);
-  auto run = BeginScenario(protocol, *spec, std::make_shared<const scenario::Scenario>(scenario),
-                           /*tolerant=*/false, &recorder);
+  auto run = BeginScenario(protocol, *spec, shared, /*tolerant=*/false, &recorder);
   if (!run.ok()) return run.status();
   const RunOutcome outcome = (*run)->Finish();
   const ScenarioResult result = ScenarioResultOf(**run);

@@ -1,9 +1,10 @@
 // Decides whether two failures are one finding. There are two levels:
 //
-// - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks only a few
-//   runs of each.
-// - StorySignature() looks at the shrunk scenario. Findings that share it, and need the same faults
-//   (shrink/scenario_faults.h), form one group, whose folder is named by GroupId().
+// - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks one run of
+//   each. GroupId() names their folder.
+// - StorySignature() looks at the shrunk scenario. A corpus guesses that findings are one bug if
+// they
+//   share it, and need the same faults (shrink/scenario_faults.h).
 #ifndef STAMPEDE_REPLAY_SAME_FINDING_H_
 #define STAMPEDE_REPLAY_SAME_FINDING_H_
 
@@ -46,7 +47,7 @@ std::string WithoutData(std::string_view text);
 bool IsClaim(const Violation& violation);
 // The invariant's name. A claim may hold data, which differ between runs with one bug.
 std::string NameOfKind(const Violation& violation);
-// The signature and the handler. Shrinking keeps it, and a hunt shrinks a run of each.
+// The signature and the handler. A corpus has a run of each shrunk, and keeps it while shrinking.
 std::string FailureOf(const Violation& violation);
 // The invariant and the summary in one line.
 std::string HeadlineOf(const Violation& violation);

@@ -286,6 +286,8 @@ struct SavedFinding {
   bool demands_progress = false;           // see RunSettings
   Duration max_jump = ClockBounds().jump;  // the hunt's bound on clock jumps
   bool is_assertion = false;               // or a crash: `violation` names no invariant
+  // A run that stays stuck for the whole liveness bound is shown only this long after healing.
+  std::optional<Duration> stuck_after = {};
   friend bool operator==(const SavedFinding&, const SavedFinding&) = default;
 };
 

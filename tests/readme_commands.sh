@@ -17,10 +17,11 @@ awk '/^## /{on = /Hunt, replay, keep/} /^```$/{file = ""} file{print >file} on &
 bash -c 'for n in 1 2 3; do . ./$n.sh >$n.txt 2>&1; printf %s $?; done' >codes.txt
 [[ $(<codes.txt) == 110 ]]
 
-# The replay is of the run that the hunt found.
+# The replay is of the run that the hunt printed.
 grep -qE "Replay it: +$(grep -oE 'stampede replay [0-9]+' 2.sh) " 1.txt
 violation=$(grep -m 1 '^VIOLATION' 1.txt)
-grep -qxF "$violation" 2.txt
+head_of() { sed -n '/^VIOLATION/,/seen after step/p' "$1"; }
+diff <(head_of 1.txt) <(head_of 2.txt)
 grep -qF "$violation" "$tree/README.md"
 build/release/cli/stampede replay run.jsonl >trace.txt || [[ $? == 1 ]]
 grep -q 'Every step matches the trace' trace.txt

@@ -235,14 +235,15 @@ TEST(Kinds, OneBugIsOneKindWhateverCrashShowsIt) {
   }
 }
 
-TEST(Kinds, TwoBugsWithOneMessageStayTwoAlsoInTheFolder) {
+TEST(Kinds, WithACorpusTwoBugsWithOneMessageStayTwoAlsoInTheFolder) {
   const std::string folder = NewFolder() + "/hunt";
-  const auto findings = FindingsOf(kDiaryHunt + "both --out " + folder);
+  const std::string both = kDiaryHunt + "both --out " + folder + " --corpus " + folder;
+  const auto findings = FindingsOf(both + "-known");
   ASSERT_EQ(findings.size(), 2u);
   EXPECT_NE(FaultsInFile(findings[0]["scenario"]).contains("read-errors"),
             FaultsInFile(findings[1]["scenario"]).contains("read-errors"));
   const Json status = *ParseJson(Stampede("status --format json " + folder, ShippedAndDiary()).out);
-  const auto resumed = FindingsOf(kDiaryHunt + "both --resume --out " + folder);
+  const auto resumed = FindingsOf(both + "-also-known --resume");
   ASSERT_EQ(resumed.size(), 2u);
   std::multiset<Json> counted;
   for (const Json& group : status["hunt"]["groups"]) counted.insert(group["count"]);

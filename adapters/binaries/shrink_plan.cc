@@ -1,5 +1,6 @@
 #include "stampede/binaries/shrink_plan.h"
 
+#include <optional>
 #include <utility>
 
 #include "stampede/binaries/fewer_stalls.h"
@@ -7,6 +8,7 @@
 #include "stampede/hunt/findings/shrinker.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/aimed_plans.h"
+#include "stampede/replay/shrink/explicit_steps.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -32,18 +34,24 @@ void FindSmallPlan(Shrinker& shrinker) {
     return shrinker.budget().IsOver() || shrinker.TrySmallPlan(plan);
   };
   // A plan without message numbers follows changes of the code better, so some come first.
-  const SmallPlans plans(shrinker.protocol(), plain);
+  std::optional<SmallPlans> plans;
+  if (!shrinker.Inspect([&] { plans.emplace(shrinker.protocol(), plain); })) return;
+  // Aiming makes runs of its own, which must not end this process.
+  const bool can_aim =
+      HasServerFaults(shrinker.protocol().vocabulary()) && !shrinker.limits().children.has_value();
   for (std::uint64_t number = 0; number < kMaxPlans && !shrinker.is_small_plan(); ++number) {
-    if (is_done(plans.Draw(number))) return;
-    if (number == kMaxPlans / 4 && HasServerFaults(shrinker.protocol().vocabulary()))
-      TryAimedPlans(shrinker.protocol(), shrinker.original(), is_done);
+    if (is_done(plans->Draw(number))) return;
+    if (number == kMaxPlans / 4 && can_aim) {
+      TryAimedPlans(shrinker.protocol(), shrinker.Derived(shrinker.original(), WithEndsAsDurations),
+                    is_done);
+    }
   }
 }
 
 void NameStalls(Shrinker& shrinker) {
   const Scenario& whole = shrinker.best().scenario;
   if (!HasRandomStalls(whole)) return;
-  const Scenario named = WithNamedStalls(shrinker.protocol(), whole);
+  const Scenario named = shrinker.Derived(whole, WithNamedStalls);
   if (!shrinker.Fails(named)) return;
   Scenario fewer = WithFewerStalls(
       named, [&](const Scenario& variant) { return shrinker.Fails(variant); },
@@ -56,25 +64,32 @@ void NameStalls(Shrinker& shrinker) {
 void ReplaceNamesWithTimes(Shrinker& shrinker) {
   if (shrinker.is_small_plan()) return;
   ReplaceDropsWithCuts(shrinker);
-  shrinker.Rewrite(WithTimedActions(shrinker.protocol(), shrinker.best().scenario));
+  shrinker.Rewrite(shrinker.Derived(shrinker.best().scenario, WithTimedActions));
 }
 
 void ReduceSteps(Shrinker& shrinker) {
-  shrinker.Offer(shrinker.Reduce(shrinker.best().scenario));
+  shrinker.Improve(shrinker.best());
 }
 
 // Hunts aim many crashes at a reply, but few bugs need that moment. A time survives more edits.
 void TimeCrashes(Shrinker& shrinker) {
-  for (const Duration grain : {Milliseconds(50), Milliseconds(5)})
-    shrinker.Rewrite(WithTimedCrashes(shrinker.protocol(), shrinker.best().scenario, grain));
+  for (const Duration grain : {Milliseconds(50), Milliseconds(5)}) {
+    const auto timed = [grain](const ProtocolDriver& protocol, const Scenario& from) {
+      return WithTimedCrashes(protocol, from, grain);
+    };
+    shrinker.Rewrite(shrinker.Derived(shrinker.best().scenario, timed));
+  }
 }
 
 constexpr ShrinkPass kPasses[] = {{RemoveStalls, ShrinkPass::kOutcomes, 1},
-                                  {FindSmallPlan, ShrinkPass::kThisProcess, 0.7},
-                                  {NameStalls, ShrinkPass::kThisProcess, 0.85},
-                                  {ReplaceNamesWithTimes, ShrinkPass::kThisProcess, 1},
+                                  {ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
+                                  {FindSmallPlan, ShrinkPass::kInspection, 0.7},
+                                  {NameStalls, ShrinkPass::kInspection, 0.85},
+                                  {ReplaceNamesWithTimes, ShrinkPass::kInspection, 1},
+                                  {TakeOutExam, ShrinkPass::kOutcomes, 1},
                                   {ReduceSteps, ShrinkPass::kOutcomes, 1},
-                                  {TimeCrashes, ShrinkPass::kThisProcess, 1}};
+                                  {TimeCrashes, ShrinkPass::kInspection, 1},
+                                  {RestoreExam, ShrinkPass::kOutcomes, 1}};
 
 }  // namespace
 
@@ -83,6 +98,7 @@ const ShrinkPlan* ShrinkPlanOfBinaries() {
       .passes = kPasses,
       .events = 650'000,  // about two minutes
       .events_of_start = 1'000,
+      .events_of_child = 160,
       .liveness_divisor = 4,
       .min_step_timeout = std::chrono::seconds(1),  // a start is a step
       .coarse = Milliseconds(500)};

@@ -523,7 +523,8 @@ TEST(CommandLine, LinesToPasteNameTheProgramAsItWasTypedAndFilesDoNotSayWhereItL
   const Result hunt = RunWords(
       {program, "hunt", "abd", "--defect", "restarts-empty", "--seed", "1", "--out", folder});
   EXPECT_EQ(hunt.code, 1) << hunt.err;
-  EXPECT_THAT(hunt.out, testing::ContainsRegex("Replay it:   './my build/chain' replay [0-9]+ --"));
+  EXPECT_THAT(hunt.out, HasSubstr("Replay it:   './my build/chain' replay " + folder));
+  EXPECT_THAT(hunt.out, testing::ContainsRegex("steps: './my build/chain' replay [0-9]+ --"));
   EXPECT_THAT(TextOfFileIn(folder, ".trace.jsonl"), HasSubstr("\"command\":\"chain replay "));
   EXPECT_THAT(TextOfFileIn(folder, ".trace.jsonl"), testing::Not(HasSubstr("my build")));
   EXPECT_THAT(TextOfFileIn(folder, "story.json"), HasSubstr("Shrunk from chain replay "));
@@ -531,7 +532,7 @@ TEST(CommandLine, LinesToPasteNameTheProgramAsItWasTypedAndFilesDoNotSayWhereItL
   EXPECT_THAT(RunWords({program, "hnut"}).err, testing::HasSubstr("chain: there is no command"));
   EXPECT_THAT(RunWords({program, "hnut"}).err, HasSubstr("`'./my build/chain' --help`"));
   EXPECT_THAT(RunWords({"chain", "hunt", "--help"}).out, HasSubstr("chain list defects"));
-  EXPECT_THAT(RunWords({"chain", "replay", "a b.json"}).err, HasSubstr("`chain run 'a b.json'`"));
+  EXPECT_THAT(RunWords({"chain", "replay", "a b.json"}).err, HasSubstr("a b.json"));
   const std::string scenario = InTree("/scenarios/abd/new-old-inversion.json");
   EXPECT_THAT(RunWords({"bin/chain", "run", scenario, "--format", "junit"}).out,
               HasSubstr("<testsuite name=\"chain run\""));

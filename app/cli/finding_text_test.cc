@@ -37,6 +37,11 @@ std::size_t RowsOnTerminal(const std::string& text) {
   return rows;
 }
 
+// The rows of all that a hunt prints before its overview.
+std::size_t RowsOfFinding(const std::string& out) {
+  return RowsOnTerminal(out.substr(0, out.find("\nFailing runs")));
+}
+
 std::size_t ActionsIn(const Json& scenario) {
   std::size_t actions = 0;
   for (const Json& step : scenario["steps"]) actions += step.value("deliver", Json("one")).size();
@@ -66,7 +71,7 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     ++pasted;
     // The violating step is never cut, so its rows after the sixth may exceed the screen.
     const std::string last = PartOf(hunt.out.substr(hunt.out.rfind(" ms  ")), " ms", "\n\n");
-    EXPECT_LE(RowsOnTerminal(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1))
+    EXPECT_LE(RowsOfFinding(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1))
         << hunt.out;
     const char* const whole = hunt.out.find("Truncated: ") == std::string::npos ? "" : " --whole";
     if (*whole != '\0') hunt = Stampede(words + whole);
@@ -84,11 +89,11 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
 INSTANTIATE_TEST_SUITE_P(Shipped, PastedScenarioTest, testing::Values("vsr", "raft", "abd"),
                          [](const auto& test) { return std::string(test.param); });
 
-TEST(FindingText, ComesFirstAndStatisticsTakeTwoLines) {
+TEST(FindingText, ComesFirstAndIsFollowedByTotalsAndTheOverview) {
   const std::string out = HuntOfDefect("--defect stale-read").out;
   EXPECT_THAT(out, testing::ContainsRegex("^Hunting [^\n]*\n\nVIOLATION "));
-  EXPECT_THAT(out,
-              testing::ContainsRegex("steps\\)\n\n[^\n]* events[^\n]*\n1 run violates[^\n]*\n$"));
+  EXPECT_THAT(out, testing::ContainsRegex("\n\n[^\n]* events[^\n]*\n1 run violates[^\n]*\n\n"
+                                          "Failing runs[^\n]*\n[^\n]*\n[^\n]* seed [0-9]+\n$"));
 }
 
 TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
@@ -117,8 +122,8 @@ TEST(FindingText, OfProgressNamesOperationFaultsAndPromise) {
   EXPECT_THAT(out, testing::ContainsRegex("c[0-9] is waiting for a response to \"[a-z]"));
   EXPECT_THAT(out, testing::HasSubstr("faults still active: "));
   const std::string loop = PartOf(out, "These steps repeat", "Replay it");
-  EXPECT_THAT(loop, testing::ContainsRegex("RequestVote#[0-9]{4}[^\n]*\n?[^\n]* times\\)"));
-  EXPECT_LE(RowsOnTerminal(out), 60u);
+  EXPECT_THAT(loop, testing::ContainsRegex("RequestVote#[0-9]{3}[^\n]*\n?[^\n]* times\\)"));
+  EXPECT_LE(RowsOfFinding(out), 60u);
   EXPECT_THAT(out, testing::ContainsRegex("promises that \\{r[^\n]*CanProgress"));
 }
 
@@ -132,10 +137,10 @@ TEST(FindingText, SaysShortestOnlyWhereShrinkingEnded) {
 TEST(FindingText, SaysWhereTheRestIs) {
   const std::string hunt = "abd --defect phases-confused";
   const std::string whole = HuntOfDefect(hunt + " --whole").out;
-  ASSERT_GT(RowsOnTerminal(whole), 60u);
+  ASSERT_GT(RowsOfFinding(whole), 60u);
   EXPECT_THAT(HuntOfDefect(hunt).out, testing::HasSubstr("Truncated:   --whole prints the rest\n"));
   const std::string kept = HuntOfDefect(hunt + " --out " + NewFolder() + "/hunt").out;
-  EXPECT_LE(RowsOnTerminal(kept), 60u);
+  EXPECT_LE(RowsOfFinding(kept), 60u);
   std::smatch file;
   ASSERT_TRUE(std::regex_search(kept, file, std::regex("the rest is in (.*)\n")));
   EXPECT_THAT(TextOf(file[1].str()),
@@ -153,7 +158,12 @@ TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
 }
 
 TEST(ShrunkScenario, HoldsASyncThatMustBeUnderWay) {
-  const Json scenario = ScenarioOfDefect("raft --defect acknowledges-before-write");
+  const ProtocolDriver& raft = **Shipped().Find("raft");
+  const Json timed = ScenarioOfDefect("raft --defect acknowledges-before-write --replicas 3");
+  const auto schedule =
+      raft.Schedule(*ParseScenario(timed.dump(), raft.vocabulary()), [] { return false; });
+  ASSERT_TRUE(schedule.has_value());
+  const Json scenario = *ParseJson(WriteScenario(*schedule, raft.vocabulary(), ""));
   EXPECT_EQ(scenario["timers"], "manual");
   EXPECT_LE(ActionsIn(scenario), 4u);
   EXPECT_THAT(scenario["steps"].dump(), testing::HasSubstr(R"({"hold":"sync r)"));

@@ -228,8 +228,8 @@ TEST_P(CompressedFilesTest, OfScenariosAreRewrittenAsTheyWere) {
   EXPECT_THAT(TextOf(file), Not(HasSubstr("view")));
   EXPECT_EQ(Stampede("run " + folder).code, 0);
   const Result replay = Stampede("replay " + file);
-  EXPECT_EQ(replay.code, 2);
-  EXPECT_THAT(replay.err, HasSubstr("a scenario is run with"));
+  EXPECT_EQ(replay.code, 0) << replay.err;
+  EXPECT_THAT(replay.out, HasSubstr("Fingerprint"));
 }
 
 // The text as Windows saves it: with CRLF, a byte-order mark, and as PowerShell's > writes it.

@@ -8,14 +8,18 @@
 
 #include "stampede/core/check.h"
 #include "stampede/core/internal/node_language.h"
+#include "stampede/core/internal/time_text.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/internal/leader_watch.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/run_recorder.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/scenario_driver.h"
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 
@@ -215,13 +219,37 @@ ScenarioResult ScenarioResultOf(AnyRun& run) {
   return static_cast<ScenarioDriver*>(run.driver())->Result(run.outcome(), run);
 }
 
+std::string ShortenIfStuck(const ProtocolDriver& protocol,
+                           const std::shared_ptr<const scenario::Scenario>& scenario,
+                           RunSpec& spec) {
+  const std::optional<Duration> bound =
+      scenario->finding.has_value() ? scenario->finding->stuck_after : std::nullopt;
+  if (!bound.has_value() || *bound <= Duration() || *bound >= spec.settings.liveness_bound ||
+      RunsAreSlow(protocol.vocabulary()))
+    return "";
+  const auto violation_of = [&](const RunSpec& its) -> std::optional<Violation> {
+    const auto run = BeginScenario(protocol, its, scenario, /*tolerant=*/false, nullptr);
+    return run.ok() ? (*run)->Finish().violation : std::nullopt;
+  };
+  RunSpec shorter = spec;
+  shorter.settings.liveness_bound = *bound;
+  const std::optional<Violation> early = violation_of(shorter);
+  if (!early.has_value() || !IsOfLiveness(early->invariant)) return "";
+  const std::optional<Violation> late = violation_of(spec);
+  if (!late.has_value() || SignatureOf(*late) != SignatureOf(*early)) return "";
+  spec = std::move(shorter);
+  return "the run is shown up to here, but it is still stuck at " + ShowDuration(late->at - Time());
+}
+
 absl::StatusOr<ScenarioResult> ProtocolDriver::RunScenario(const scenario::Scenario& scenario,
                                                            bool without_defect,
                                                            const RunOutputs& outputs) const {
   auto variant = std::make_shared<scenario::Scenario>(scenario);
   if (without_defect) variant->defect.clear();
-  const auto spec = SpecOfScenario(*this, *variant);
+  auto spec = SpecOfScenario(*this, *variant);
   if (!spec.ok()) return spec.status();
+  const Duration whole_bound = spec->settings.liveness_bound;
+  std::string of_whole_run = without_defect ? "" : ShortenIfStuck(*this, variant, *spec);
   std::unique_ptr<RunRecorder> recorder;
   if (outputs.trace != nullptr || outputs.story || outputs.scenario != nullptr ||
       outputs.observer != nullptr || outputs.on_step) {
@@ -241,7 +269,14 @@ absl::StatusOr<ScenarioResult> ProtocolDriver::RunScenario(const scenario::Scena
   }
   (*run)->Finish();
   ScenarioResult result = ScenarioResultOf(**run);
+  if (result.run.violation.has_value() && !of_whole_run.empty())
+    result.run.violation->details.push_back(std::move(of_whole_run));
   if (recorder != nullptr) recorder->End(result.run);
+  if (outputs.scenario != nullptr && spec->settings.liveness_bound != whole_bound) {
+    // With the short bound, the recorded scenario would blame correct code.
+    outputs.scenario->liveness_bound = whole_bound;
+    if (auto& within = outputs.scenario->expect.no_progress_within) within = whole_bound;
+  }
   if (outputs.history != nullptr) *outputs.history = (*run)->History();
   return result;
 }

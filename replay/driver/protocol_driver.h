@@ -242,7 +242,8 @@ class ProtocolDriver {
                                   const RunOutputs& outputs) const;
 
   // Runs a scenario. `without_defect` removes the planted defect and uses the tolerant mode of
-  // ScenarioDriver. Returns an error if the scenario does not fit the protocol.
+  // ScenarioDriver. Returns an error if the scenario does not fit the protocol. If `outputs` looks
+  // at the steps of a stuck finding, they end at its `stuck_after`; the verdict is the same.
   absl::StatusOr<ScenarioResult> RunScenario(const scenario::Scenario& scenario,
                                              bool without_defect, const RunOutputs& outputs) const;
 

@@ -15,6 +15,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/described_protocol.h"
 #include "stampede/replay/driver/protocol_run.h"
+#include "stampede/replay/internal/scenario_run.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/sim/engine/who_must_progress.h"
 
@@ -55,6 +56,10 @@ bool HasWaitedInVain(const scenario::Scenario& scenario, const ScenarioResult& r
 void PromiseWatch::OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) {
   protocol_ = &protocol;
   spec_ = spec;
+  // A run ends at `stuck_after` only if it is also stuck for the scenario's whole bound.
+  if (scenario_.finding.has_value() &&
+      scenario_.finding->stuck_after == spec.settings.liveness_bound)
+    spec_ = SpecOfScenario(protocol, scenario_).value_or(spec);
 }
 
 void PromiseWatch::OnRun(const AnyRun& run) {

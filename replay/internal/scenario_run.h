@@ -30,6 +30,14 @@ absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
 // REQUIRES: BeginScenario() made the run, and the run has ended.
 ScenarioResult ScenarioResultOf(AnyRun& run);
 
+// Gives `spec`, which is that of the scenario, the bound `stuck_after` of its finding, so that the
+// run ends soon after its loop is evident. A correct protocol may need longer, so this first makes
+// the whole run, and changes nothing unless that is stuck alike. Returns a sentence about the whole
+// run, or "" if nothing has changed.
+std::string ShortenIfStuck(const ProtocolDriver& protocol,
+                           const std::shared_ptr<const scenario::Scenario>& scenario,
+                           RunSpec& spec);
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_REPLAY_INTERNAL_SCENARIO_RUN_H_

@@ -112,12 +112,17 @@ class ScheduleReducer {
   // REQUIRES: `scenario` violates an invariant; `spec` is its spec; the references and the guard,
   // which may be null, outlive this.
   ScheduleReducer(const ProtocolDriver& protocol, const scenario::Scenario& scenario, RunSpec spec,
-                  const ShrinkGuard* guard)
-      : protocol_(protocol), scenario_(scenario), spec_(std::move(spec)), guard_(guard) {}
+                  const ShrinkGuard* guard, const ScheduleOptions& options)
+      : protocol_(protocol),
+        scenario_(scenario),
+        spec_(std::move(spec)),
+        guard_(guard),
+        options_(options) {}
 
   // Returns nullopt if no schedule reproduces the violation, because it depends on time or does not
-  // repeat. With `holds`, the schedule may hold syncs. `stop` is polled between runs.
-  std::optional<scenario::Scenario> Reduce(bool holds, const std::function<bool()>& stop) {
+  // repeat. With `holds`, the schedule may hold syncs.
+  std::optional<scenario::Scenario> Reduce(bool holds) {
+    const std::function<bool()>& stop = options_.stop;
     if (!Record(holds)) return std::nullopt;
     const std::uint16_t whole = spec_.replicas;
     std::optional<Schedule> best = Shortest(stop);
@@ -175,16 +180,22 @@ class ScheduleReducer {
     CrashIn crash_in = {};
   };
 
+  void Inspect(const std::function<void()>& make_run) const {
+    guard_ == nullptr ? make_run() : static_cast<void>(guard_->Inspect(make_run));
+  }
+
   // Runs the scenario and records its events.
   bool Record(bool holds) {
     // Files have unsynced changes of earlier steps, which a power failure would lose.
     EventObserver observer(spec_.settings.network.ordered,
                            guard_ != nullptr && (protocol_.has_files() || !guard_->Has("unsynced")),
                            holds);
-    auto run = BeginScenario(protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_),
-                             false, &observer);
-    if (!run.ok()) return false;
-    const RunOutcome outcome = (*run)->Finish();
+    RunOutcome outcome;
+    Inspect([&] {
+      const auto run = BeginScenario(
+          protocol_, spec_, std::make_shared<scenario::Scenario>(scenario_), false, &observer);
+      if (run.ok()) outcome = (*run)->Finish();
+    });
     if (!outcome.violation.has_value() || !observer.schedulable) return false;
     for (const ScheduleEvent& event : observer.events) {  // an operation may not parse back
       const bool invokes = event.kind == ScheduleEvent::Kind::kInvoke;
@@ -196,7 +207,7 @@ class ScheduleReducer {
         })) {
       return false;
     }
-    signature_ = IdentityOf(*outcome.violation);
+    signature_ = options_.identity(*outcome.violation);
     events_ = std::move(observer.events);
     boot_entropy_ = std::move(observer.boot_entropy);
     upgraded_before_boot_ = std::move(observer.upgraded_before_boot);
@@ -268,10 +279,11 @@ class ScheduleReducer {
     // The result depends on the order in which events are removed, so try several orders.
     constexpr std::uint64_t kOrders = 6;
     constexpr std::size_t kShort = 12;
+    const bool is_thorough = options_.is_thorough && ending_.empty();
     Restrict(all);
     Schedule best{all, spec_.replicas, {}, stand_in_};
     for (std::uint64_t order = 0; order < kOrders && !stop(); ++order) {
-      if (order > 0 && (CountKept(best.keep) <= kShort || !ending_.empty())) break;
+      if (order > 0 && (CountKept(best.keep) <= kShort || !is_thorough)) break;
       std::vector<bool> keep = all;
       for (const StandIn stand_in : {first_stand_in_, StandIn::kNewest, StandIn::kOldest}) {
         stand_in_ = stand_in;
@@ -281,7 +293,7 @@ class ScheduleReducer {
       }
     }
     stand_in_ = best.stand_in;
-    while (ending_.empty() && search.RemovePair(best.keep)) search.RemoveChunks(best.keep, 0);
+    while (is_thorough && search.RemovePair(best.keep)) search.RemoveChunks(best.keep, 0);
     if (!Fails(best.keep)) return std::nullopt;
     best.leaps = leaps_;  // Fails() has set them
     return best;
@@ -348,6 +360,15 @@ class ScheduleReducer {
 
   // Whether the kept events cause the same violation. Leaves the executed events in done_.
   bool Fails(const std::vector<bool>& keep) {
+    std::optional<RunOutcome> outcome;
+    Inspect([&] { outcome = Execute(keep); });
+    if (!outcome.has_value()) return false;
+    if (!ending_.empty() && outcome->ending == Ending::kNone)
+      return FailsAsWritten(Written(Leaps::kJump));
+    return IsTheViolation(*outcome);
+  }
+  // Returns nullopt if the run cannot begin.
+  std::optional<RunOutcome> Execute(const std::vector<bool>& keep) {
     RunSpec spec = spec_;
     spec.settings.manual_timers = true;
     spec.settings.served = false;
@@ -376,7 +397,7 @@ class ScheduleReducer {
     current_ = ScheduleEvent::kBoot;
     steps_in_current_.clear();
     const auto begun = protocol_.Begin(spec, {0, std::move(holding), nullptr, &sends}, "");
-    if (!begun.ok()) return false;
+    if (!begun.ok()) return std::nullopt;
     AnyRun& run = **begun;
     for (const UpgradeNode& upgrade : upgraded_before_boot_) run.Do(upgrade);
     while (!run.ended() && run.AdvanceBefore(Time(1))) {
@@ -393,18 +414,15 @@ class ScheduleReducer {
       DrainDisks(CrashesNext(keep, i), i, run, sends);
       done_.push_back(done);
     }
-    if (!ending_.empty() && !run.ended()) return FailsAsWritten(Written(Leaps::kJump));
-    return IsTheViolation(run.outcome());
+    return run.outcome();
   }
   bool FailsAsWritten(const scenario::Scenario& schedule) const {
-    const auto result = protocol_.RunScenario(schedule, false, {});
-    return result.ok() && IsTheViolation(result->run);
-  }
-  std::string IdentityOf(const Violation& violation) const {
-    return guard_ == nullptr ? SignatureOf(violation) : internal::FailureOf(violation);
+    ScenarioResult result;
+    Inspect([&] { result = protocol_.RunScenario(schedule, false, {}).value_or(result); });
+    return IsTheViolation(result.run);
   }
   bool IsTheViolation(const RunOutcome& outcome) const {
-    return outcome.violation.has_value() && IdentityOf(*outcome.violation) == signature_;
+    return outcome.violation.has_value() && options_.identity(*outcome.violation) == signature_;
   }
 
   // Executes one event. Returns false if the event is not possible.
@@ -564,7 +582,10 @@ class ScheduleReducer {
   // The scenario of the schedule that Fails() ran last.
   scenario::Scenario Written(Leaps leaps) const {
     scenario::Scenario schedule;
-    if (!ending_.empty()) schedule.liveness_bound = scenario_.liveness_bound;
+    if (!ending_.empty()) {
+      schedule.liveness_bound = scenario_.liveness_bound;
+      schedule.exam = scenario_.exam;
+    }
     schedule.title = scenario_.title;
     schedule.why = scenario_.why;
     schedule.protocol = scenario_.protocol;
@@ -654,6 +675,7 @@ class ScheduleReducer {
   const scenario::Scenario& scenario_;
   RunSpec spec_;
   const ShrinkGuard* const guard_;
+  const ScheduleOptions& options_;
   const ReplicaSet lost_ = internal::LostForGood(scenario_);
   std::string signature_;
   std::vector<ScheduleEvent> events_;
@@ -677,10 +699,10 @@ class ScheduleReducer {
 std::optional<scenario::Scenario> ReduceToSchedule(const ProtocolDriver& protocol,
                                                    const scenario::Scenario& scenario,
                                                    const RunSpec& spec, const ShrinkGuard* guard,
-                                                   const std::function<bool()>& stop) {
-  auto schedule = ScheduleReducer(protocol, scenario, spec, guard).Reduce(/*holds=*/false, stop);
+                                                   const ScheduleOptions& options) {
+  auto schedule = ScheduleReducer(protocol, scenario, spec, guard, options).Reduce(/*holds=*/false);
   if (schedule.has_value()) return schedule;
-  return ScheduleReducer(protocol, scenario, spec, guard).Reduce(/*holds=*/true, stop);
+  return ScheduleReducer(protocol, scenario, spec, guard, options).Reduce(/*holds=*/true);
 }
 
 }  // namespace
@@ -689,16 +711,16 @@ std::optional<scenario::Scenario> ProtocolDriver::Schedule(
     const scenario::Scenario& scenario, const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
   if (!spec.ok()) return std::nullopt;
-  return ReduceToSchedule(*this, scenario, *spec, nullptr, stop);
+  return ReduceToSchedule(*this, scenario, *spec, nullptr, {SignatureOf, stop});
 }
 
 std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol,
                                                   const scenario::Scenario& scenario,
                                                   const ShrinkGuard& guard,
-                                                  const std::function<bool()>& stop) {
+                                                  const ScheduleOptions& options) {
   auto spec = SpecOfScenario(protocol, scenario);
   if (!spec.ok() || !guard.AdmitsScheduleOf(scenario)) return std::nullopt;
-  return ReduceToSchedule(protocol, scenario, *spec, &guard, stop);
+  return ReduceToSchedule(protocol, scenario, *spec, &guard, options);
 }
 
 }  // namespace stampede

@@ -4,17 +4,26 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "stampede/replay/shrink/shrink_guard.h"
 
 namespace stampede {
+
+struct ScheduleOptions {
+  // Violations with equal results are the same failure.
+  std::function<std::string(const Violation&)> identity;
+  std::function<bool()> stop;  // polled between runs
+  // Also removes the events in other orders, and in pairs. That takes several times as many runs.
+  bool is_thorough = true;
+};
 
 // Like ProtocolDriver::Schedule(), but looks for a schedule that the guard admits. The caller must
 // still ask the guard.
 std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol,
                                                   const scenario::Scenario& scenario,
                                                   const ShrinkGuard& guard,
-                                                  const std::function<bool()>& stop);
+                                                  const ScheduleOptions& options);
 
 }  // namespace stampede
 

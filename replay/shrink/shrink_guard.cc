@@ -100,14 +100,15 @@ RunChoices ChoicesOfFile(const scenario::Scenario& scenario) {
 }
 
 ShrinkGuard::ShrinkGuard(const ProtocolDriver& protocol, const scenario::Scenario& original,
-                         const RunChoices& choices, bool may_run)
+                         const RunChoices& choices, RunInspector inspect)
     : protocol_(&protocol),
       original_(&original),
       choices_(&choices),
+      inspect_(std::move(inspect)),
       faults_(internal::FaultsOf(original)),
       beyond_budget_(BeyondBudget(original)) {
   // A cluster file only limits the crashes for good, which the steps tell without a run.
-  watches_crashes_ = may_run && !RunsAreSlow(protocol.vocabulary()) && !LosesTooMany(original);
+  watches_crashes_ = inspect_ && !RunsAreSlow(protocol.vocabulary()) && !LosesTooMany(original);
 }
 
 ShrinkGuard ShrinkGuard::WithFaultsOf(const scenario::Scenario& scenario) const {
@@ -202,7 +203,9 @@ bool ShrinkGuard::KeepsClockBound(const scenario::Scenario& schedule) const {
   internal::PromiseWatch promises(schedule, bound);
   RunOutputs outputs;
   outputs.observer = &promises;
-  return protocol_->RunScenario(schedule, false, outputs).ok() && !promises.has_mistimed_timer();
+  bool has_run = false;
+  Inspect([&] { has_run = protocol_->RunScenario(schedule, false, outputs).ok(); });
+  return has_run && !promises.has_mistimed_timer();
 }
 
 bool ShrinkGuard::KeepsPromise(const scenario::Scenario& variant) const {
@@ -267,14 +270,16 @@ bool ShrinkGuard::LosesTooMany(const scenario::Scenario& scenario) const {
   const internal::FaultStrengths faults = internal::FaultsOf(scenario);
   if (!faults.contains("crash") && !faults.contains("restart")) return false;
   CrashWatcher watcher(*this, internal::LostForGood(scenario));
-  const auto run = BeginScenario(*protocol_, SpecOfScenario(*protocol_, scenario).value(),
-                                 std::make_shared<scenario::Scenario>(scenario), false, &watcher);
-  if (!run.ok()) return false;
-  watcher.run = run->get();
-  // No replica crashes once the run has healed.
-  while (!watcher.saw_too_many && !(*run)->healed() && (*run)->Step()) {
-  }
-  return watcher.saw_too_many;
+  const bool has_run = Inspect([&] {
+    const auto run = BeginScenario(*protocol_, SpecOfScenario(*protocol_, scenario).value(),
+                                   std::make_shared<scenario::Scenario>(scenario), false, &watcher);
+    if (!run.ok()) return;
+    watcher.run = run->get();
+    // No replica crashes once the run has healed.
+    while (!watcher.saw_too_many && !(*run)->healed() && (*run)->Step()) {
+    }
+  });
+  return !has_run || watcher.saw_too_many;
 }
 
 }  // namespace stampede

@@ -3,6 +3,7 @@
 #ifndef STAMPEDE_REPLAY_SHRINK_SHRINK_GUARD_H_
 #define STAMPEDE_REPLAY_SHRINK_SHRINK_GUARD_H_
 
+#include <functional>
 #include <set>
 #include <string>
 
@@ -16,13 +17,18 @@ namespace stampede {
 // all its settings, knobs and sizes count as chosen.
 RunChoices ChoicesOfFile(const scenario::Scenario& scenario);
 
+// Calls its argument, which makes one run and looks into it, in this process. If a step of that run
+// would end the process, the run skips the step and ends with that violation. Returns false,
+// without the call, if that is not possible.
+using RunInspector = std::function<bool(const std::function<void()>& make_run)>;
+
 // A variant of a run must pass Admits(), fail as the run did, and then pass KeepsPromise().
 class ShrinkGuard {
  public:
-  // `choices` are those that led to `original`. With `may_run`, the guard makes runs in this
-  // process. REQUIRES: `original` fits the protocol; the three outlive the guard.
+  // `choices` are those that led to `original`. Without `inspect`, the guard makes no runs.
+  // REQUIRES: `original` fits the protocol; the three outlive the guard.
   ShrinkGuard(const ProtocolDriver& protocol, const scenario::Scenario& original,
-              const RunChoices& choices, bool may_run);
+              const RunChoices& choices, RunInspector inspect);
 
   // Whether the variant has no further kind of fault, none stronger, and all that the user fixed.
   bool Admits(const scenario::Scenario& variant) const;
@@ -48,6 +54,10 @@ class ShrinkGuard {
     return Has("drop") || (Has("cut") && choices_->profile.faults.Allows(FaultKind::kDrop));
   }
   const RunChoices& choices() const { return *choices_; }
+  // See RunInspector.
+  bool Inspect(const std::function<void()>& make_run) const {
+    return inspect_ && inspect_(make_run);
+  }
 
  private:
   SwarmShape ShapeOf(scenario::Scenario scenario) const;
@@ -61,6 +71,7 @@ class ShrinkGuard {
   const ProtocolDriver* protocol_;
   const scenario::Scenario* original_;
   const RunChoices* choices_;
+  RunInspector inspect_;
   internal::FaultStrengths faults_;
   std::set<std::string> beyond_budget_;
   bool watches_crashes_ = true;

@@ -132,7 +132,12 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
                                         : SpecOfSprint(specs[which(number)], guard, number);
   };
   const auto walk = [&](std::uint64_t number, RunObserver* observer) {
-    return MakeRun(protocol, spec_of(number), shapes[which(number)], strategy, number, observer);
+    RunOutcome outcome;
+    guard.Inspect([&] {
+      outcome =
+          MakeRun(protocol, spec_of(number), shapes[which(number)], strategy, number, observer);
+    });
+    return outcome;
   };
   std::vector<std::tuple<std::size_t, std::uint64_t, std::uint64_t>> hits;  // size, steps, number
   for (std::uint64_t number = 0; (sizes > 1 || hits.size() < 8 * most) && !stop(); ++number) {

@@ -30,6 +30,8 @@ void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
   fields.Get("beyond_fault_model", finding.is_beyond_fault_model);
   fields.Get("demands_progress", finding.demands_progress);
   fields.Get("max_clock_jump", finding.max_jump);
+  if (json->is_object() && json->contains("stuck_after"))
+    fields.Get("stuck_after", finding.stuck_after.emplace());
   file.ReportError(fields.Finish());
 }
 
@@ -49,6 +51,7 @@ void WriteFinding(const scenario::Scenario& scenario, Json& file) {
     if (finding->demands_progress) json["demands_progress"] = true;
     if (finding->max_jump != ClockBounds().jump)
       json["max_clock_jump"] = ShowDuration(finding->max_jump);
+    if (finding->stuck_after.has_value()) json["stuck_after"] = ShowDuration(*finding->stuck_after);
   }
 }
 

@@ -11,11 +11,13 @@ configure_file(runs/shipped_profiles.cc.in ${CMAKE_CURRENT_BINARY_DIR}/shipped_p
 
 stampede_library(hunt
   HEADERS
-    executor.h finding_groups.h known_findings.h
+    executor.h finding_groups.h
+    known/groups_by_site.h known/known_findings.h known/same_site.h
     files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
     files/output_file.h files/text_style.h
     findings/finding_page.h findings/finding_report.h findings/history_page.h findings/last_events.h
-    findings/other_causes.h findings/scenario_files.h findings/shrink_budget.h findings/shrink_within.h
+    findings/overview.h findings/reading_cost.h
+    findings/scenario_files.h findings/shrink_budget.h findings/shrink_within.h
     findings/ineffective_steps.h findings/shrinker.h findings/without_defect.h
     folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
     folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
@@ -28,10 +30,12 @@ stampede_library(hunt
     scoreboard/scoreboard.h scoreboard/scoreboard_comparison.h scoreboard/scoreboard_file.h
     scoreboard/scoreboard_hunts.h
   SOURCES
-    executor.cc finding_groups.cc known_findings.cc
+    executor.cc finding_groups.cc
+    known/groups_by_site.cc known/known_findings.cc known/same_site.cc
     files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
     findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc
-    findings/finding_text.cc findings/other_causes.cc findings/shrink_budget.cc findings/shrink_within.cc
+    findings/finding_text.cc findings/overview.cc findings/reading_cost.cc
+    findings/shrink_budget.cc findings/shrink_within.cc
     findings/ineffective_steps.cc findings/shrink_passes.cc findings/shrinker.cc findings/without_defect.cc
     folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
     folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
@@ -51,6 +55,7 @@ stampede_first_hunt(hunt EXCLUDE "^(scoreboard/|folder/(merge|resume)|process/ma
 
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
+    findings/overview_test.cc findings/reading_cost_test.cc ../../replay/failure_site_test.cc
     process/usable_machine_test.cc DEPENDS stampede::hunt
   LONG_CASES
     ScoreboardFile.OfTooManyHuntsIsRefused)

@@ -4,8 +4,6 @@
 #include <unistd.h>
 #include <utility>
 
-#include "absl/strings/str_join.h"
-#include "stampede/hunt/findings/other_causes.h"
 #include "stampede/replay/same_finding.h"
 
 namespace stampede {
@@ -19,6 +17,7 @@ FindingGroups::FindingGroups(Setup setup)
     group.report.replay_command = setup_.options.replay_command(report.outcome.seed);
     begun_.insert(finished.kinds.begin(), finished.kinds.end());
     for (const std::uint64_t run : finished.runs_told) reported_[run] = finished.id;
+    for (const std::uint64_t run : finished.runs) stored_[run] = finished.id;
   }
 }
 
@@ -62,27 +61,12 @@ bool FindingGroups::IsReporting() {
   return false;
 }
 
-std::string FindingGroups::SignatureOfGroup(const FindingReport& report) const {
-  if (report.outline.empty()) return report.signature;
-  for (const auto& [id, group] : groups_) {
-    const FindingReport& known = group.report;
-    // Of two steps that together break an invariant, either may come last.
-    if (report.outline == known.outline ||
-        (report.story_signature == known.story_signature && report.needs == known.needs &&
-         !internal::AreFarApart(report.path, known.path)))
-      return known.signature;
-  }
-  return groups_.contains(GroupId(report.signature))
-             ? report.signature + ", via " + absl::StrJoin(report.path, ", ")
-             : report.signature;
-}
-
 void FindingGroups::Keep(FindingReport report) {
   report.signature = SignatureOfGroup(report);
   if (setup_.folder != nullptr) {
-    const auto group =
-        setup_.folder->KeepStory(report, SignatureOf(*report.outcome.violation),
-                                 setup_.options.recorded_command(report.outcome.seed));
+    const auto group = setup_.folder->KeepStory(
+        report, SignatureOf(*report.outcome.violation),
+        setup_.options.recorded_command(report.outcome.seed), setup_.options.add_commands);
     if (!group.ok()) {
       if (unwritten_.ok()) unwritten_ = group.status();
       report.not_written = std::string(group.status().message());
@@ -94,13 +78,8 @@ void FindingGroups::Keep(FindingReport report) {
 void FindingGroups::PutIntoGroup(FindingReport report) {
   const std::string id = GroupId(report.signature);
   reported_[report.run.value_or(0)] = id;
-  const auto length = [](const FindingReport& each) {
-    // A report that was not shrunk is the longest.
-    const std::size_t steps = each.size();
-    return std::pair(steps == 0 ? ~std::size_t{0} : steps, each.run.value_or(0));
-  };
   const auto known = groups_.find(id);
-  if (known == groups_.end() || length(report) < length(known->second.report)) {
+  if (known == groups_.end() || IsShorter(Record(report), Record(known->second.report))) {
     groups_[id] = {id, std::move(report)};
   }
 }
@@ -149,80 +128,14 @@ absl::Status FindingGroups::ReportFirst(const Finding& finding, const std::atomi
   return absl::OkStatus();
 }
 
-// A finding that no group so far explains is shrunk too, and begins a group if it needs other
-// faults or fails elsewhere. Shrinking is slow, so each such try that brings nothing new lowers the
-// demands.
-std::vector<std::string> FindingGroups::Sort(const std::vector<const Finding*>& alike,
-                                             const std::atomic<bool>& stop) {
-  using internal::Proof;
-  std::vector<std::string> ids = {reported_.at(alike[0]->run)};  // of the groups
-  std::vector<std::string> sorted = ids;                         // by finding
-  const auto traits_of = [](const FindingReport& report) {
-    return internal::GroupTraits{
-        report.needs.value_or(std::vector<std::string>()), {report.story_signature}, report.path};
-  };
-  std::vector traits = {traits_of(groups_.at(ids[0]).report)};
-  CallOptions call;
-  call.stop = [&stop] { return stop.load(); };
-  const bool can_tell =
-      groups_.at(ids[0]).report.needs.has_value() && setup_.options.shrink.has_value();
-  std::size_t last_sample = 0;
-  for (int in_vain = 0; can_tell && sorted.size() < alike.size() && !stop;) {
-    const Proof proof = in_vain < 2   ? Proof::kFailsWithThem
-                        : in_vain < 4 ? Proof::kHasThem
-                                      : Proof::kNone;
-    // Two bugs may look alike until they are shrunk, so a few samples are shrunk regardless.
-    std::size_t end = alike.size();
-    for (const std::size_t sample : {128u, 32u, 8u}) {
-      if (sample >= sorted.size() && sample > last_sample && !traits[0].path.empty())
-        end = std::min(end, sample);
-    }
-    const auto explained =
-        internal::ExplainByGroups(std::span(alike).subspan(sorted.size(), end - sorted.size()),
-                                  traits, proof, *setup_.runs, executor_, call);
-    if (!explained.has_value()) {  // a run without some of its faults has ended its process
-      if (proof != Proof::kFailsWithThem) break;
-      in_vain = 2;
-      continue;
-    }
-    for (const std::uint64_t group : explained->groups) sorted.push_back(ids.at(group));
-    if (sorted.size() == alike.size()) break;
-
-    const Finding& finding = *alike[sorted.size()];
-    const auto known = reported_.find(finding.run);
-    auto report =
-        known != reported_.end() ? groups_.at(known->second).report : Report(finding, stop);
-    std::size_t group = 0;
-    if (report.ok() && report->needs.has_value()) {
-      const internal::GroupTraits own = traits_of(*report);
-      // A sample may keep a torn write where a lost one would do. If it fails like a group, the
-      // usual test of its causes decides.
-      const auto fails_alike = [&](const std::string& id) {
-        const FindingReport& its = groups_.at(id).report;
-        return its.story_signature == report->story_signature && its.path == report->path &&
-               its.needs != report->needs;
-      };
-      if (sorted.size() == end && proof != Proof::kNone && std::ranges::any_of(ids, fails_alike)) {
-        last_sample = end;
-        continue;
-      }
-      // Only causes tell the findings of binaries apart.
-      const auto same = std::ranges::find(traits, own.needs, &internal::GroupTraits::needs);
-      group = static_cast<std::size_t>(same - traits.begin());
-      if (same == traits.end() || !report->outline.empty()) {
-        if (known == reported_.end()) Keep(*std::move(report));
-        group = static_cast<std::size_t>(std::ranges::find(ids, reported_.at(finding.run)) -
-                                         ids.begin());
-      }
-      if (group == ids.size()) traits.push_back(own);
-    }
-    if (group < ids.size() && sorted.size() != end) ++in_vain;
-    if (group == ids.size()) ids.push_back(reported_.at(finding.run));
-    if (sorted.size() != end) traits[group].sites.insert(explained->next_site);
-    sorted.push_back(ids[group]);
+absl::Status FindingGroups::AssignToGroups(const std::vector<const Finding*>& alike,
+                                           const std::atomic<bool>&, Members& members, Groups&) {
+  for (const Finding* finding : alike) {
+    // The directory may be from a hunt with a corpus, or from an earlier release.
+    const auto stored = stored_.find(finding->run);
+    members[finding->run] = stored != stored_.end() ? stored->second : reported_.at(alike[0]->run);
   }
-  sorted.resize(alike.size(), ids[0]);
-  return sorted;
+  return absl::OkStatus();
 }
 
 absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Finding>& findings,
@@ -251,26 +164,15 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
     if (auto status = ReportFirst(*by_signature[signature][0], stop, finished); !status.ok())
       return status;
   }
-  std::map<std::uint64_t, std::string> group_of;  // by run
+  Members group_of;
   for (const std::string& signature : signatures) {
-    const std::uint64_t first = by_signature[signature][0]->run;
-    if (!reported_.contains(first)) continue;
-    // However many findings there are, each handler gets a report.
-    std::map<std::string, std::vector<const Finding*>> by_handler;
-    for (const Finding* finding : by_signature[signature]) {
-      const Violation& violation = *finding->outcome.violation;
-      const bool tells = setup_.options.shrink.has_value() && !IsKnownByPlace(violation);
-      by_handler[tells ? violation.handler : ""].push_back(finding);
-    }
-    for (const auto& [handler, alike] : by_handler) {
-      if (auto status = ReportFirst(*alike[0], stop, finished); !status.ok()) return status;
-      if (!reported_.contains(alike[0]->run)) continue;
-      const std::vector<std::string> sorted = Sort(alike, stop);
-      for (std::size_t i = 0; i < alike.size(); ++i) {
-        group_of[alike[i]->run] = sorted[i];
-        signatures_tell &= sorted[i] == reported_.at(first);
-      }
-    }
+    const std::vector<const Finding*>& alike = by_signature[signature];
+    if (!reported_.contains(alike[0]->run)) continue;
+    if (auto status = AssignToGroups(alike, stop, group_of, finished); !status.ok()) return status;
+    signatures_tell &= std::ranges::all_of(alike, [&](const Finding* finding) {
+      const auto own = group_of.find(finding->run);
+      return own == group_of.end() || own->second == reported_.at(alike[0]->run);
+    });
   }
   if (setup_.folder != nullptr) {
     setup_.folder->ClearDrafts();
@@ -282,7 +184,10 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
     if (++groups_[id].report.count == 1) ids.push_back(id);
     groups_[id].runs.push_back(run);
   }
-  for (const std::string& id : ids) finished.groups.push_back(groups_[id]);
+  for (const std::string& id : ids) {
+    FindingReport& report = finished.groups.emplace_back(groups_[id]).report;
+    if (setup_.options.add_commands) setup_.options.add_commands(report);
+  }
   finished.unwritten = unwritten_;
   return finished;
 }

@@ -1,4 +1,4 @@
-// Puts findings with one cause into groups, and reports the shortest of each.
+// Puts findings with one invariant and kind into a group, and reports one of each group.
 #ifndef STAMPEDE_HUNT_FINDING_GROUPS_H_
 #define STAMPEDE_HUNT_FINDING_GROUPS_H_
 
@@ -23,10 +23,8 @@
 
 namespace stampede {
 
-// Reports the first finding of each violation signature and handler, so the choice does not depend
-// on interruptions of the hunt, and a few later ones that other faults seem to cause. Reports with
-// the same signature form a group, which keeps the shortest report. The comment on Finding (hunt.h)
-// defines these terms.
+// Reports the first finding of each signature, so the choice does not depend on interruptions of
+// the hunt. A group may have several bugs. The comment on Finding (hunt.h) defines these terms.
 class FindingGroups {
  public:
   struct Setup {
@@ -41,6 +39,7 @@ class FindingGroups {
   };
   // Everything that `setup` points to must outlive this object.
   explicit FindingGroups(Setup setup);
+  virtual ~FindingGroups() = default;
 
   // During the hunt, a child process of the lowest priority reports findings in the background, so
   // that a killed hunt leaves reports too. Does nothing with `in_process` or without a folder.
@@ -65,20 +64,34 @@ class FindingGroups {
   absl::StatusOr<Groups> Finish(const std::vector<Finding>& findings,
                                 const std::atomic<bool>& stop);
 
+ protected:
+  using Members = std::map<std::uint64_t, std::string>;  // by run: the id of its group
+
+  // A corpus splits groups further (known/groups_by_site.h). This puts findings with one signature
+  // into `members`. REQUIRES: the first is reported.
+  virtual absl::Status AssignToGroups(const std::vector<const Finding*>& alike,
+                                      const std::atomic<bool>& stop, Members& members,
+                                      Groups& finished);
+  virtual std::string SignatureOfGroup(const FindingReport& report) const {
+    return report.signature;
+  }
+
+  absl::StatusOr<FindingReport> Report(const Finding& finding, const std::atomic<bool>& stop);
+  // Puts the report into the folder, and into its group.
+  void Keep(FindingReport report);
+  // Both, unless the finding is reported already. Notes in `finished` if it does not repeat.
+  absl::Status ReportFirst(const Finding& finding, const std::atomic<bool>& stop, Groups& finished);
+
+  const Setup& setup() const { return setup_; }
+  const Executor& executor() const { return executor_; }
+  const Members& reported() const { return reported_; }
+  const std::map<std::string, Group>& groups() const { return groups_; }
+
  private:
   FindingReportOptions OptionsFor(const Finding& finding) const;
   bool IsReporting();
   bool IsOfAnotherBuild(const Finding& finding) const;
-  absl::StatusOr<FindingReport> Report(const Finding& finding, const std::atomic<bool>& stop);
-  std::string SignatureOfGroup(const FindingReport& report) const;
-  // Puts the report into the folder, and into its group.
-  void Keep(FindingReport report);
   void PutIntoGroup(FindingReport report);
-  // Reports the first of findings with one signature. Notes in `finished` if it does not repeat.
-  absl::Status ReportFirst(const Finding& finding, const std::atomic<bool>& stop, Groups& finished);
-  // The group of each of these findings, which have one signature. REQUIRES: the first is reported.
-  std::vector<std::string> Sort(const std::vector<const Finding*>& alike,
-                                const std::atomic<bool>& stop);
 
   const Setup setup_;
   const Executor executor_;
@@ -88,8 +101,9 @@ class FindingGroups {
   std::optional<Finding> current_;
   std::unique_ptr<ChildProcess> child_;
 
-  std::map<std::uint64_t, std::string> reported_;  // by run: the id of its report's group
-  std::map<std::string, Group> groups_;            // by id
+  Members reported_;
+  Members stored_;                       // from before a resume, where signatures do not say so
+  std::map<std::string, Group> groups_;  // by id
   absl::Status unwritten_;
   std::optional<std::chrono::steady_clock::time_point> stopped_;
 };

@@ -176,3 +176,14 @@ def test_find_refuses_a_defect_that_its_finding_does_not_need(tmp_path):
         [sys.executable, "-c", test], cwd=tmp_path, env=package, capture_output=True, text=True
     )
     assert "does not need the planted defect" in done.stderr, done.stderr
+
+
+def test_a_shrunk_scenario_shows_the_operations_that_the_exam_made(tmp_path):
+    steps = [{"crash": "r0"}, {"restart": "r0"}, {"settle": True}]
+    scenario = {"version": 3, "protocol": "t", "exam": True, "steps": steps, "expect": "pass"}
+    file, shrunk = tmp_path / "exam.json", tmp_path / "shrunk.json"
+    file.write_text(json.dumps(scenario))
+    code, said = stampede("shrink", file, "-o", shrunk, node=system("shards", "one-is-stuck"))
+    assert code == 1, said
+    (asked,) = (step for step in json.loads(shrunk.read_text())["steps"] if "invoke" in step)
+    assert "cas" in str(asked) and "k1" in str(asked)

@@ -91,21 +91,30 @@ def steps_in(said):
 HUNT = "hunt", "--replicas=3", "--no-faults=duplicate", "--runs=40", "--jobs=1"
 
 
-def test_bugs_in_two_handlers_get_a_group_each(tmp_path):
+ALL_FINDINGS = *HUNT, "--seed=1", "--keep-going", "-o", "found"
+
+
+def test_two_handlers_are_two_places_of_one_row(tmp_path):
+    code, said = command(tmp_path, CREDIT)(*ALL_FINDINGS, BUGS="Spend Revoke")
+    assert code == 1 and said.count("VIOLATION") == 1, said
+    assert re.search(r"replica, Spend .* seed", said) and "replica, Revoke" in said, said
+
+
+def test_with_a_corpus_bugs_in_two_handlers_get_a_group_each(tmp_path):
     run = command(tmp_path, CREDIT)
-    code, said = run(*HUNT, "--seed=1", "--keep-going", "-o", "found", BUGS="Spend Revoke")
+    code, said = run(*ALL_FINDINGS, "--corpus=known", BUGS="Spend Revoke")
     assert code == 1, said
     handlers = [group["signature"].split(" in ")[1] for group in groups(tmp_path / "found")]
     assert sorted(handlers) == ["Revoke (debt)", "Spend (debt)"], said
 
 
-def test_bugs_that_show_only_after_a_sync_get_a_group_each(tmp_path):
+def test_with_a_corpus_bugs_that_show_only_after_a_sync_get_a_group_each(tmp_path):
     syncs = "message):\n        self.env.disk.put('k', 1); self.env.disk.sync()"
     run = command(tmp_path, CREDIT.replace("message):", syncs))
-    said = run(*HUNT, "--seed=1", "--keep-going", "-o", "found", BUGS="Spend Revoke")[1]
+    said = run(*ALL_FINDINGS, "--corpus=known", BUGS="Spend Revoke")[1]
     handlers = {group["signature"].split(" in ")[-1] for group in groups(tmp_path / "found")}
     assert handlers >= {"Revoke (debt)", "Spend (debt)"}, said
-    assert "--node COMMAND" in stampede("status", tmp_path / "found")[1]
+    assert "replay SEED --shrunk --node COMMAND" in stampede("status", tmp_path / "found")[1]
 
 
 def test_a_known_bug_stays_known_when_reworded_and_hides_no_other(tmp_path):

@@ -64,7 +64,7 @@ using CommandFunction = CommandWork(Subcommand& command, const CommandContext& c
   COMMAND("Find bugs", "check", CheckCommand,                                                    \
           "Check whether recorded histories are linearizable, or meet a weaker model")           \
   COMMAND("Understand a finding", "replay", ReplayCommand,                                       \
-          "Replay runs from their run seeds or traces")                                          \
+          "Replay runs from their run seeds, scenarios or traces")                               \
   COMMAND("Understand a finding", "shrink", ShrinkCommand,                                       \
           "Make failing runs as short as possible")                                              \
   COMMAND("Understand a finding", "save", SaveCommand, "Save a finding as a regression test")    \
@@ -76,6 +76,7 @@ using CommandFunction = CommandWork(Subcommand& command, const CommandContext& c
           "Show where two traces first differ, and how")                                         \
   COMMAND("Long hunts", "status", StatusCommand, "Show the progress of a hunt and its shards")   \
   COMMAND("Long hunts", "merge", MergeCommand, "Merge the directories of a hunt's shards")       \
+  COMMAND("Long hunts", "rerun", RerunCommand, "Repeat the failing runs of a hunt after a fix")  \
   COMMAND("Long hunts", "corpus", CorpusCommand,                                                 \
           "List, prune or minimize the findings in a corpus")                                    \
   COMMAND("Long hunts", "bench", BenchCommand, "Measure how quickly hunts find planted defects") \

@@ -6,6 +6,7 @@
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/folder/corpus.h"
+#include "stampede/hunt/known/same_site.h"
 
 namespace stampede {
 namespace {
@@ -14,7 +15,7 @@ struct CorpusOptions {
   std::string action;
   std::string corpus;
   std::string protocol;
-  ShrinkLimits shrink = {.runs = 20'000};
+  ShrinkLimits shrink = {.runs = 20'000, .rules = internal::NewSameSiteRules};
   ChildOptions children;
   std::string format = "human";
 };
@@ -30,8 +31,8 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
     CorpusVerdict verdict;
     verdict.entry = entry;
     if (protocol.ok()) {
-      verdict =
-          RunEntry(options.corpus, entry, **protocol, options.children.limits(), /*searches=*/true);
+      verdict = RunEntry(options.corpus, entry, **protocol, options.children.limits(),
+                         /*searches=*/true, internal::AddCurrentSignatures);
     } else {
       verdict.error = std::string(protocol.status().message());
     }

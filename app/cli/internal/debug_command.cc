@@ -144,7 +144,9 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
   SetFatalSteps(std::move(while_recording));
   auto recorded = RecordInput(run, **protocol, options);
   if (!recorded.ok()) return RefuseInput(recorded.status(), run.name);
-  const std::string name = run.seed.has_value() ? "run seed " + run.name : run.name;
+  const std::string name = run.seed.has_value() ? "run seed " + run.name
+                           : run.is_shrunk      ? "the shrunk run of seed " + run.name
+                                                : run.name;
   Debugger debugger(**protocol, std::make_shared<const Recording>(*std::move(recorded)), name,
                     WriteFile);
   const bool typed = !input.script.has_value();
@@ -240,8 +242,9 @@ CommandWork DebugCommand(Subcommand& command, const CommandContext& context) {
               "Read the commands from this file. Default: from the terminal, or from a pipe");
   options->choices.AddTo(command, context.program, "--protocol",
                          "The protocol, for a run seed; a file specifies its own");
+  options->AddShrunk(command);
   options->children.AddTo(command);
-  command.Usual({"--script"});
+  command.Usual({"--script", "--shrunk"});
   return {.run = [options] { return Debug(*options); },
           .check = [options] { return CheckDebugOptions(*options); },
           .chosen = &options->chosen};

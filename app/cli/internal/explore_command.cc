@@ -176,7 +176,7 @@ int RunExplore(const ExploreCommandOptions& options) {
     return FirstOf(code, RefuseInput(status, "--out"));
   }
   if (human)
-    std::cout << "Run it: " << options.context.program.Typed("run " + ShellWord(options.out))
+    std::cout << "Replay it: " << options.context.program.Typed("replay " + ShellWord(options.out))
               << "\n";
   return code;
 }

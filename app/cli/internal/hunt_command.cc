@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "stampede/cli/internal/commands.h"
+#include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/maelstrom_options.h"
@@ -23,7 +24,9 @@
 #include "stampede/hunt/folder/resume.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/internal/hunt_cases.h"
-#include "stampede/hunt/known_findings.h"
+#include "stampede/hunt/known/known_findings.h"
+#include "stampede/hunt/known/same_site.h"
+#include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
@@ -150,6 +153,13 @@ absl::StatusOr<std::vector<std::string>> SecondCommand(std::vector<std::string> 
   return arguments;
 }
 
+std::optional<ShrinkLimits> ShrinkLimitsOf(const HuntOptions& options) {
+  if (options.no_shrink) return std::nullopt;
+  return ShrinkLimits{.time = options.shrink_time,
+                      .runs = options.shrink_runs.value_or(ShrinkLimits().runs),
+                      .rules = options.corpus.empty() ? nullptr : internal::NewSameSiteRules};
+}
+
 // Runs one hunt: opens its folder, makes the runs, reports, and computes the exit code.
 class OneHunt {
  public:
@@ -158,6 +168,7 @@ class OneHunt {
         program_(options.context.program),
         chosen_(*options.chosen),
         executor_(options.children.executor()),
+        reporter_(program_, chosen_, options.children, ShrinkLimitsOf(options)),
         plan_(options.plan),
         second_(SecondCommand(options.context.typed)),
         standing_caveats_(internal::CaveatsOf(*chosen_.runs)),
@@ -195,21 +206,21 @@ class OneHunt {
       const auto status = RunCorpus();
       if (!status.ok()) return RefuseInput(status, "--corpus " + options_.corpus);
     }
-    FindingReportOptions reporting = HowToReport();
-    HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporting.recorded_command);
+    HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporter_.options().recorded_command);
     recorder.Demand(options_.required, options_.possible_faults);
     recorder.NoteDisabled(chosen_.runs->disabled());
     recorder.SetConditions(Conditions());
-    FindingGroups stories({.driver = chosen_.protocol,
-                           .runs = chosen_.runs.get(),
-                           .options = std::move(reporting),
-                           .limits = options_.children.limits(),
-                           .folder = folder_.get(),
-                           .in_process = executor_.in_process(),
-                           .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
-                                       ? kMostReported
-                                       : ~std::size_t{0}});
-    auto hunted = MakeRuns(recorder, stories);
+    const auto stories =
+        known_.NewGroups({.driver = chosen_.protocol,
+                          .runs = chosen_.runs.get(),
+                          .options = reporter_.options(),
+                          .limits = options_.children.limits(),
+                          .folder = folder_.get(),
+                          .in_process = executor_.in_process(),
+                          .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
+                                      ? kMostReported
+                                      : ~std::size_t{0}});
+    auto hunted = MakeRuns(recorder, *stories);
     if (!hunted.ok()) return ReportFailure(hunted.status());
     HuntResult& result = *hunted;
     recorder.End(plan_, result);
@@ -220,7 +231,7 @@ class OneHunt {
     const bool has_found = !result.findings.empty();
     if (options_.human() && !has_found) ShowWhatWasDone(result, state);
     if (!options_.history.empty()) Note(WriteHistoryOf(result));
-    const auto reports = ReportFindings(result, stories, recorder);
+    const auto reports = ReportFindings(result, *stories, recorder);
     if (!reports.ok()) {
       LogError(std::string(reports.status().message()));
       failed_.push_back({absl::IsInternal(reports.status()) ? kNondeterminism : kBadInput, "report",
@@ -310,8 +321,11 @@ class OneHunt {
       std::cout << "Known finding "
                 << Colored(bad ? style_.red : style_.green, ShowVerdict(verdict), style_) << "\n";
       if (bad) {
-        const std::string story = FolderOf(options_.corpus, verdict.entry) + "/story.json";
-        std::cout << "  Run it: " << program_.Typed("run " + ShellWord(story)) << "\n";
+        const auto [file, option] = FailingRunOf(options_.corpus, verdict);
+        std::cout << "  Replay it: "
+                  << program_.Typed("replay " + ShellWord(file) + (option.empty() ? "" : " ") +
+                                    option + options_.children.Arguments())
+                  << "\n";
       }
       std::cout << std::flush;
     } else if (options_.format == "json") {
@@ -319,25 +333,14 @@ class OneHunt {
     }
   }
 
-  std::string ReplayLine(std::uint64_t run_seed) const {
-    return program_.Typed(chosen_.ReplayArguments(run_seed) + options_.children.Arguments());
-  }
-
-  FindingReportOptions HowToReport() {
-    FindingReportOptions how;
-    how.replay_command = [this](std::uint64_t seed) { return ReplayLine(seed); };
-    how.recorded_command = [this](std::uint64_t seed) {
-      return program_.Recorded(chosen_.ReplayArguments(seed));
-    };
-    how.command_with = [this](const std::string& arguments) {
-      return program_.Recorded(arguments);
-    };
-    if (!options_.no_shrink) {
-      how.shrink = ShrinkLimitsOf(options_.shrink_time, shrinking_);
-      how.shrink->runs = options_.shrink_runs.value_or(ShrinkLimits().runs);
-      how.shrink->choices = chosen_.choices;
-    }
-    return how;
+  // Shrinking may take much longer than the hunt. Messages with data may differ in each run.
+  void Announce(const Finding& finding) {
+    const Violation& violation = *finding.outcome.violation;
+    if (announced_.size() >= kMostReported || !announced_.insert(SignatureOf(violation)).second)
+      return;
+    line_.Clear();
+    LogInfo("run " + std::to_string(finding.run) + " violates " + OneLine(violation.invariant) +
+            ", with run seed " + std::to_string(finding.outcome.seed));
   }
 
   std::unique_ptr<DeterminismPeer> NewPeer() const {
@@ -350,7 +353,8 @@ class OneHunt {
     plan_.shares_starts = chosen_.protocol->shares_starts();
     plan_.branches = chosen_.runs->StrategyOf(0) == Strategy::kBranches;
     plan_.on_finding = [&](const Finding& finding) {
-      recorder.OnFinding(finding);
+      recorder.OnFinding(finding, internal::RoleOfFailure(*chosen_.runs, finding.outcome));
+      if (options_.human()) Announce(finding);
       if (plan_.keep_going) stories.OnFinding(finding);
     };
     plan_.on_nondeterminism = [&](const Nondeterminism& found) {
@@ -384,14 +388,22 @@ class OneHunt {
       std::cout << "\n"
                 << ShowCaveats(caveats, style_)
                 << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
-                << performance << ShowRunsMade(result, verdict, elapsed)
+                << performance << ShowRunsMade(result, verdict, state)
                 << ShowVerdict(result, verdict, style_)
                 << (known_.results().allowed_runs.size() == result.findings.size()
                         ? "All findings are known to the corpus. They were matched by invariant "
                           "and causes, "
                           "so a new bug\nthat fails in the same way cannot be told apart.\n"
                         : "")
-                << std::flush;
+                << ShowOverview(internal::OverviewOf(result.findings, *chosen_.runs),
+                                reporter_.CommandFor("replay", "SEED --shrunk"));
+      if (folder_ != nullptr && result.findings.size() > 1) {
+        std::cout << "After a fix, repeat them all: "
+                  << program_.Typed("rerun " + ShellWord(options_.out) +
+                                    options_.children.Arguments())
+                  << "\n";
+      }
+      std::cout << std::flush;
       return;
     }
     std::cout << ShowCaveats(caveats, style_)
@@ -407,24 +419,8 @@ class OneHunt {
     }
     if (options_.coverage || !result.repetitions.no_second_process.empty())
       std::cout << ShowRepetitions(result, elapsed * plan_.jobs);
-    std::cout << performance << ShowRunsMade(result, verdict, elapsed) << ShowUnrepeated(result)
+    std::cout << performance << ShowRunsMade(result, verdict, state) << ShowUnrepeated(result)
               << ShowVerdict(result, verdict, style_) << std::flush;
-  }
-
-  std::string Shown(FindingReport report) const {
-    report.save_command =
-        program_.Typed("save " +
-                       (report.scenario_file.empty()
-                            ? std::to_string(report.outcome.seed) + chosen_.command_options
-                            : ShellWord(report.scenario_file)) +
-                       options_.children.Arguments());
-    if (options_.whole_findings) return ShowFinding(report, style_);
-    const std::string& trace = report.trace_file;
-    return ShowFindingOnScreen(
-        report, style_,
-        trace.empty() || !report.not_written.empty()
-            ? "--whole prints the rest"
-            : "the rest is in " + trace.substr(0, trace.rfind("trace.jsonl")) + "txt");
   }
 
   // Writes to --history the history of the first finding's run, or else of the hunt's first run.
@@ -454,8 +450,17 @@ class OneHunt {
   absl::StatusOr<std::vector<FindingReport>> ReportFindings(HuntResult& result,
                                                             FindingGroups& stories,
                                                             HuntRecorder& recorder) {
+    const auto core_time = [] {
+      return internal::ProcessorTime(RUSAGE_SELF) + internal::ProcessorTime(RUSAGE_CHILDREN);
+    };
+    const auto began = std::chrono::steady_clock::now();
+    const auto core_time_before = core_time();
     auto finished = stories.Finish(result.findings, ListenForInterrupts());
-    shrinking_.Clear();
+    reporter_.ClearProgress();
+    if (!result.findings.empty()) {
+      recorder.AddShrinking(std::chrono::steady_clock::now() - began,
+                            core_time() - core_time_before);
+    }
     if (!finished.ok()) return finished.status();
     Note(finished->unwritten);
     for (const Nondeterminism& found : finished->nondeterministic) {
@@ -484,7 +489,7 @@ class OneHunt {
                                        : " (probably: it fails in the same way)") +
                                   ":\n"
                             : "")
-                  << Shown(group.report);
+                  << reporter_.Show(group.report, options_.whole_findings);
         if (options_.allow_known && !known && !group.report.needs.has_value() &&
             !IsKnownByPlace(*group.report.outcome.violation))
           std::cout
@@ -543,6 +548,9 @@ class OneHunt {
       Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
       json["known_failing"] = known_.results().failing.size();
       json["core_seconds"] = state.core_seconds;
+      json["shrink_seconds"] = state.shrink_seconds;
+      json["overview"] = ToJson(internal::OverviewOf(result.findings, *chosen_.runs));
+      json["first_run_seed"] = std::to_string(plan_.SeedOf(plan_.first));
       json["growth"] = ToJson(state.growth);
       json["made"] = RangesToJson(state.made);
       json["never_reached"] = NeverCameUp(Required(), NameTotals(result.totals, *chosen_.protocol));
@@ -572,17 +580,16 @@ class OneHunt {
 
   internal::Verdict VerdictOn(const HuntResult& result, const HuntState& state) const {
     using Wish = internal::Evidence::Wish;
-    internal::HuntDemands demands{
-        .wish = options_.expect_finding ? Wish::kViolation
-                : options_.exit_zero    ? Wish::kEither
-                                        : Wish::kNoViolation,
-        .allowance = options_.allowance,
-        .required = Required(),
-        .standing_caveats = Conditions().caveats,
-        .replay_command = [this](std::uint64_t run_seed) { return ReplayLine(run_seed); },
-        .is_partial = options_.shard.has_value(),
-        .has_fewer_faults = Conditions().has_fewer_faults,
-        .corpus = known_.results()};
+    internal::HuntDemands demands{.wish = options_.expect_finding ? Wish::kViolation
+                                          : options_.exit_zero    ? Wish::kEither
+                                                                  : Wish::kNoViolation,
+                                  .allowance = options_.allowance,
+                                  .required = Required(),
+                                  .standing_caveats = Conditions().caveats,
+                                  .replay_command = reporter_.options().replay_command,
+                                  .is_partial = options_.shard.has_value(),
+                                  .has_fewer_faults = Conditions().has_fewer_faults,
+                                  .corpus = known_.results()};
     demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
                                     failed_.end());
     if (plan_.time.has_value() && result.totals.runs < options_.plan.runs)
@@ -602,13 +609,14 @@ class OneHunt {
   const Program& program_;
   const ChosenRuns& chosen_;
   const Executor executor_;
+  FindingReporter reporter_;
   HuntPlan plan_;
   const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
   const std::vector<internal::Caveat> standing_caveats_;
   std::string line_typed_;  // the arguments after the program's name
   std::unique_ptr<HuntFolder> folder_;
   ProgressLine line_;
-  ProgressLine shrinking_;
+  std::set<std::string> announced_;  // the signatures of the violations so far
   const Style style_ = StyleOfOutput();
   std::vector<internal::Caveat> failed_;    // reports and files that could not be made
   std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
@@ -680,7 +688,7 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
   command
       .Add("-o,--out", options.out,
            "Save the hunt in this directory: its progress, and a scenario, trace and HTML report "
-           "for each group of findings")
+           "for each invariant and kind that fails")
       .IsFolder();
   command.Add("--format", options.format, "How to print the result")
       .OneOf({"human", "json", "junit"});
@@ -696,10 +704,9 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
   command.AddFlag("--whole", options.whole_findings,
                   "Print findings in full, instead of truncating them to fit a screen");
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
-  command.Add("--shrink-runs", options.shrink_runs,
-              "Shrink each group of findings in at most N runs");
+  command.Add("--shrink-runs", options.shrink_runs, "Shrink each finding in at most N runs");
   command.Add("--shrink-for", options.shrink_for,
-              "Shrink each group of findings for at most this time. Without this and --shrink-runs "
+              "Shrink each finding for at most this time. Without this and --shrink-runs "
               "the limit is a number of events, so that a busy machine gives the same scenario");
 }
 
@@ -766,7 +773,7 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   command.AddExample("--runs 1000 --seed 1 --format junit",
                      "The same 1,000 runs each time, for CI");
   command.AddExample("--for 8h --keep-going -o found",
-                     "Hunt overnight, and save a scenario and a report for each group of findings");
+                     "Hunt overnight, and save a scenario and a report for each kind of failure");
 
   if (context.takes_node) {
     command.AddExample(

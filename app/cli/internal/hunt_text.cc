@@ -252,15 +252,19 @@ std::string ShowPerformance(const Performance& run) {
 }
 
 std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
-                         std::chrono::duration<double> elapsed) {
+                         const HuntState& state) {
   const RunTotals& totals = result.totals;
   if (totals.runs == 0) return "";
-  const double seconds = SecondsOf(elapsed);
+  const auto span = [](double seconds) {
+    return ShowSpan(static_cast<std::int64_t>(seconds * 1e6));
+  };
+  const double seconds =
+      SecondsOf(std::chrono::duration<double>(state.seconds - state.shrink_seconds));
   std::string text = Counted(totals.runs, "run, ", "runs, ") +
                      Counted(totals.events, "event, ", "events, ") +
                      ShowSpan(totals.virtual_time.microseconds()) + " of virtual time in " +
-                     ShowSpan(static_cast<std::int64_t>(seconds * 1e6)) + " (" +
-                     Speed(totals.runs, totals.events, seconds) + ")\n";
+                     span(seconds) + " (" + Speed(totals.runs, totals.events, seconds) + ")";
+  text += state.shrink_seconds > 0 ? ", " + span(state.seconds) + " with shrinking\n" : "\n";
   if (totals.halted > 0) {
     const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
     text += Counted(totals.halted, "run", "runs") +

@@ -44,7 +44,7 @@ std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol, 
 
 // The numbers of runs and events, and the time taken.
 std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
-                         std::chrono::duration<double> elapsed);
+                         const HuntState& state);
 
 // The last line of a hunt: whether anything was found. Empty if ShowNondeterminism() has the
 // verdict.

@@ -1,16 +1,56 @@
 #include "stampede/cli/internal/inputs.h"
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <map>
 #include <utility>
 
+#include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {
+namespace {
+
+// A run that passes has nothing to shrink, and stays a run seed.
+absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
+  const auto made = options.children.executor().MakeRun(*options.chosen->runs, *run.seed);
+  if (!made.ok()) return made.status();
+  if (!made->outcome.violation.has_value()) {
+    LogInfo("run seed " + run.name +
+            " does not fail with this build, so this is its whole run. An edit can move a seed off "
+            "its bug");
+    return run;
+  }
+  const FindingReporter reporter(
+      options.context.program, *options.chosen, options.children,
+      ShrinkLimits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)});
+  auto report = reporter.Report({0, made->outcome});
+  // The command that follows does not look at the flag.
+  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, SIG_DFL);
+  if (!report.ok()) return report.status();
+  if (report->scenario.empty()) {
+    LogError("it could not be shrunk, so this is its whole run: " +
+             (report->mismatch.empty() ? report->not_shrunk : report->mismatch));
+    return run;
+  }
+  return NamedRun{
+      .name = run.name, .seed = {}, .text = std::move(report->scenario), .is_shrunk = true};
+}
+
+// A directory from elsewhere must not choose the program that a pasted command starts.
+std::string PlaceholderOfProgram(const HuntDescription& hunt, const ProtocolRegistry& protocols) {
+  for (const auto& [flag, value] : {std::pair(" --cluster", " FILE"), {" --node", " COMMAND"}}) {
+    if (!protocols.Find(hunt.protocol).ok() && hunt.command.find(flag) != std::string::npos)
+      return std::string(flag) + value;
+  }
+  return "";
+}
+
+}  // namespace
 
 absl::Status CheckInputs(const std::vector<std::string>& inputs) {
   if (std::count(inputs.begin(), inputs.end(), "-") < 2) return absl::OkStatus();
@@ -55,6 +95,17 @@ void RunsOptions::AddRuns(Subcommand& command, std::string_view help,
   command.Group("Options");
 }
 
+void RunsOptions::AddShrunk(Subcommand& command) {
+  command.Group("Options");
+  command.AddFlag("--shrunk", shrunk,
+                  "For a run seed: shrink its run as its hunt did, and use that run");
+  command.Add("--shrink-runs", shrink_runs, "With --shrunk: shrink in at most N runs");
+  command.OnlyIf(
+      {"--shrunk"}, [this] { return chosen.has_value(); }, "on a file: it is for run seeds");
+  command.OnlyIf(
+      {"--shrink-runs"}, [this] { return shrunk; }, "without --shrunk");
+}
+
 void RunsOptions::GatherRecords() {
   if (std::none_of(runs.begin(), runs.end(), internal::HoldsRecords)) return;
   records = runs;
@@ -63,12 +114,20 @@ void RunsOptions::GatherRecords() {
 
 std::string RunsOptions::WordsOf(const std::string& name) const {
   std::string words = ShellWord(name);
+  if (shrunk && ParseRunSeed(name).has_value()) {
+    return words + " --shrunk" +
+           (shrink_runs.has_value() ? " --shrink-runs " + std::to_string(*shrink_runs) : "") +
+           chosen->command_options;
+  }
   for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
   return words;
 }
 
 absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
-  if (records.empty()) return ReadRun(name);
+  if (records.empty()) {
+    auto run = ReadRun(name);
+    return run.ok() && run->seed.has_value() && shrunk ? ShrunkRun(*std::move(run), *this) : run;
+  }
   auto surveyed = internal::SurveyRecords(records);
   if (!surveyed.ok()) return surveyed.status();
   return NamedRun{name, std::nullopt, "", *std::move(surveyed)};
@@ -117,28 +176,33 @@ absl::StatusOr<std::shared_ptr<const ProtocolDriver>> ProtocolOfHunt(
 }
 
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
-                                     const ProtocolRegistry& protocols, const Program& program) {
+                                     const ProtocolRegistry& protocols, const Program& program,
+                                     const std::string& out) {
   const auto folders = FindHunts(paths);
   if (!folders.ok()) return folders.status();
   auto merged = MergeHunts(*folders);
   if (!merged.ok()) return merged;
   HuntDescription& hunt = merged->hunt;
-  const bool usual = hunt.protocol == protocols.default_protocol().name();
-  std::string options = usual ? "" : " --protocol " + ShellWord(hunt.protocol);
-  // A directory from elsewhere must not choose the program that a pasted command starts.
-  for (const auto& [flag, value] : {std::pair(" --node", " COMMAND"), {" --cluster", " FILE"}}) {
-    if (!protocols.Find(hunt.protocol).ok() && hunt.command.find(flag) != std::string::npos)
-      options = std::string(flag) + value;
-  }
-  options += QuotedOptions(hunt);
+  std::string options = PlaceholderOfProgram(hunt, protocols);
+  if (options.empty() && hunt.protocol != protocols.default_protocol().name())
+    options = " --protocol " + ShellWord(hunt.protocol);
   const auto replay = [&](std::uint64_t run_seed) {
-    return program.Recorded("replay " + std::to_string(run_seed) + options);
+    return program.Recorded("replay " + std::to_string(run_seed) + options + QuotedOptions(hunt));
   };
   for (RecordedFinding& finding : merged->findings) {
     finding.replay_command = replay(finding.run_seed);
   }
   for (MergedGroup& each : merged->groups) {
     each.group.replay_command = replay(each.group.run_seed);
+    if (!each.report.has_value()) continue;
+    each.report->replay_command = each.group.replay_command;
+    if (each.report->scenario.empty()) continue;
+    const std::string folder =
+        out.empty() ? each.folder : out + "/" + kGroupsFolder + "/" + each.group.id;
+    const std::string file =
+        ShellWord(folder + "/" + kStoryName + ".json") + PlaceholderOfProgram(hunt, protocols);
+    each.report->shrunk_command = program.Recorded("replay " + file);
+    each.report->save_command = program.Recorded("save " + file);
   }
   const std::size_t arguments = hunt.command.find(' ');
   if (arguments != std::string::npos) {

@@ -36,6 +36,7 @@ struct NamedRun {
   std::optional<std::uint64_t> seed;
   std::string text = {};  // of the file
   std::optional<internal::ClusterRecords> records = {};
+  bool is_shrunk = false;  // `name` is a run seed, and `text` the scenario to which it shrinks
 };
 
 // The options shared by commands that take runs. Each run is a run seed or a file. Or all are
@@ -48,10 +49,12 @@ struct RunsOptions {
   void AddRuns(
       Subcommand& command, std::string_view help,
       std::string_view protocol_help = "The protocol of the run seed; a file names its own");
+  // Adds --shrunk, with which Read() shrinks a run seed as its hunt has.
+  void AddShrunk(Subcommand& command);
   // If a run is a folder of records, moves all runs to `records`, and leaves the first as their
   // name. The command's `check` calls this first.
   void GatherRecords();
-  // Like ReadRun(), but also for the records.
+  // Like ReadRun(), but also for the records and for --shrunk.
   absl::StatusOr<NamedRun> Read(const std::string& name) const;
   // How a command line names that run.
   std::string WordsOf(const std::string& name) const;
@@ -62,6 +65,8 @@ struct RunsOptions {
   ChoiceOptions choices;
   ChildOptions children;
   std::optional<ChosenRuns> chosen;  // set by the command's `check` if some run is a run seed
+  bool shrunk = false;
+  std::optional<std::uint64_t> shrink_runs;
 };
 
 // Parses a run seed or reads a file. Call this before starting a child process: a pipe can be read
@@ -72,9 +77,10 @@ absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
                                                  const ProtocolRegistry& protocols);
 
 // Merges the hunts in these folders and logs damaged files. Rebuilds the command lines, because the
-// files could contain arbitrary commands.
+// files could contain arbitrary commands. They name the files in `out`, unless that is empty.
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
-                                     const ProtocolRegistry& protocols, const Program& program);
+                                     const ProtocolRegistry& protocols, const Program& program,
+                                     const std::string& out = "");
 // The protocol as the hunt has stored it. For a hunt of an earlier version, one of `protocols`.
 absl::StatusOr<std::shared_ptr<const ProtocolDriver>> ProtocolOfHunt(
     const HuntDescription& hunt, const ProtocolRegistry& protocols);

@@ -4,6 +4,8 @@
 #include <iostream>
 #include <set>
 
+#include "absl/strings/str_replace.h"
+#include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
@@ -37,6 +39,28 @@ internal::Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& prot
   return internal::VerdictOn(merged, protocol, demands);
 }
 
+std::vector<internal::OverviewRow> OverviewOf(const MergedHunt& merged) {
+  std::vector<internal::FailedRun> failed;
+  for (const RecordedFinding& finding : merged.findings) {
+    if (finding.outcome.has_value())
+      failed.push_back({finding.run_seed, *finding.outcome->violation, finding.role});
+  }
+  return internal::OverviewOf(failed);
+}
+
+// The group's report, or what is known without one.
+FindingReport ReportOf(const MergedGroup& each) {
+  FindingReport report = each.report.value_or(FindingReport());
+  if (!each.report.has_value()) {
+    Violation& violation = report.outcome.violation.emplace();
+    violation.invariant = each.group.invariant;
+    violation.summary = each.group.summary;
+  }
+  report.signature = each.group.signature;
+  report.replay_command = each.group.replay_command;
+  return report;
+}
+
 std::string ShowGroups(const MergedHunt& merged, const std::string& out, const Style& style) {
   std::string text;
   for (const MergedGroup& each : merged.groups) {
@@ -44,7 +68,7 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
     text += "\n" + std::string(style.bold) + std::string(style.red) + "VIOLATION " +
             OneLine(group.invariant) + std::string(style.plain) + "\n  " + OneLine(group.summary) +
             "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
-            ", the first is run " + std::to_string(group.run) + "\n";
+            ", shown by run " + std::to_string(group.run) + "\n";
     if (each.is_allowed) text += "  Known to the corpus, and allowed by --allow-known\n";
     if (each.folder.empty()) {
       text += "  Its report has not been written yet\n";
@@ -53,7 +77,7 @@ std::string ShowGroups(const MergedHunt& merged, const std::string& out, const S
       text += "  Report:      " + OneLine(folder) + "/story.txt" +
               (group.actions > 0 ? ", " + std::to_string(group.actions) + " actions" : "") + "\n";
     }
-    text += "  Replay it:   " + group.replay_command + "\n";
+    for (const std::string& line : CommandsOf(ReportOf(each))) text += "  " + line + "\n";
   }
   return text;
 }
@@ -80,8 +104,7 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
           (result.totals.runs == 0
                ? ""
                : ShowNeverCameUp(totals, PossibleFaultsOf(merged.state), protocol, style)) +
-          ShowCoverage(result.totals, protocol) +
-          ShowRunsMade(result, decided, std::chrono::duration<double>(merged.state.seconds));
+          ShowCoverage(result.totals, protocol) + ShowRunsMade(result, decided, merged.state);
   text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +
           " of CPU time.\n";
   for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
@@ -104,7 +127,13 @@ std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decide
                       ShowRange(merged.not_covered.ranges().front()) + " --keep-going --out DIR") +
         "\n";
   }
-  return text + verdict + ShowGroups(merged, out, style);
+  text += verdict + ShowGroups(merged, out, style);
+  if (merged.findings.empty()) return text;
+  const RecordedFinding& any = merged.findings.front();
+  const std::string seed = "replay " + std::to_string(any.run_seed);
+  return text +
+         ShowOverview(OverviewOf(merged),
+                      absl::StrReplaceAll(any.replay_command, {{seed, "replay SEED --shrunk"}}));
 }
 
 // Lists the folders whose hunts have not ended, the one with the oldest progress first.
@@ -132,6 +161,8 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
   Json json = HuntToJson(internal::AsOneResult(merged, protocol), merged.hunt.hunt_seed,
                          std::chrono::duration<double>(merged.state.seconds), protocol);
   json["core_seconds"] = merged.state.core_seconds;
+  json["shrink_seconds"] = merged.state.shrink_seconds;
+  json["overview"] = ToJson(OverviewOf(merged));
   json["known_failing"] = merged.state.conditions.value_or(HuntConditions()).corpus.failing.size();
   json["folders"] = merged.folders;
   json["ended"] = merged.ended;
@@ -148,6 +179,8 @@ Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
     group["count"] = each.count;
     group["allowed"] = each.is_allowed;
     group["folder"] = each.folder;
+    if (each.report.has_value() && !each.report->shrunk_command.empty())
+      group["shrunk_command"] = each.report->shrunk_command;
     json["groups"].push_back(std::move(group));
   }
   return Json{{"hunt", std::move(json)}};
@@ -159,12 +192,7 @@ void WriteMergedAsJunit(const MergedHunt& merged, const internal::Verdict& verdi
   std::set<std::string> allowed;
   for (const MergedGroup& each : merged.groups) {
     if (each.is_allowed) allowed.insert(each.group.signature);
-    FindingReport& report = reports.emplace_back();
-    Violation& violation = report.outcome.violation.emplace();
-    violation.invariant = each.group.invariant;
-    violation.summary = each.group.summary;
-    report.signature = each.group.signature;
-    report.replay_command = each.group.replay_command;
+    reports.push_back(ReportOf(each));
   }
   const HuntConditions conditions = merged.state.conditions.value_or(HuntConditions());
   WriteJunit(program.name() + " hunt",
@@ -189,7 +217,7 @@ struct MergeOptions {
 };
 
 int Merge(const MergeOptions& options, const CommandContext& context) {
-  const auto merged = ReadHunts(options.folders, context.protocols, context.program);
+  const auto merged = ReadHunts(options.folders, context.protocols, context.program, options.out);
   if (!merged.ok()) return RefuseInput(merged.status());
   const auto protocol = ProtocolOfHunt(merged->hunt, context.protocols);
   if (!protocol.ok()) return RefuseInput(protocol.status());

@@ -1,4 +1,5 @@
-// `stampede replay`: repeats runs from their run seeds or traces, or from the records of a cluster.
+// `stampede replay`: repeats runs from their run seeds, scenarios or traces, or from the records of
+// a cluster.
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
@@ -6,6 +7,7 @@
 #include <iostream>
 #include <map>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
@@ -40,8 +42,10 @@ struct ReplayOptions : RunsOptions {
   std::optional<std::uint64_t> stop_before;  // --break
   std::string then;
   std::optional<std::uint64_t> then_seed;
+  std::string search;
   // Parsed from the options above.
   ReplayChoices of_traces;
+  internal::SearchChoice of_search;
   std::vector<std::string> shown;  // the nodes whose states are printed
 };
 
@@ -103,6 +107,10 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   errors.Note(options.children.Parse());
   if (options.runs.size() > 1) CheckRunsTogether(options, errors);
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
+  if (!options.search.empty()) {
+    options.of_search = errors.Take(internal::ParseSearchChoice(options.search), "--search");
+    errors.RefuseIf(options.of_search.run == 0, "--search: name one run, such as variation:3");
+  }
   if (!options.then.empty()) {
     errors.RefuseIf(!options.until.has_value(),
                     "--then needs --until: the step after which it takes over");
@@ -410,6 +418,57 @@ int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
   return FirstOf(written, ExitCodeOfRun(replayed->outcome));
 }
 
+// Shows what the run does, whatever the file expects. `run` compares the two.
+int ReplayScenario(const NamedRun& run, const ReplayOptions& options) {
+  const auto found = ProtocolOf(run, options.context.protocols);
+  if (!found.ok()) return RefuseInput(found.status(), run.name);
+  const ProtocolDriver& protocol = **found;
+  if (options.of_traces.tolerant || !options.then.empty()) {
+    return RefuseInput(
+        absl::InvalidArgumentError(
+            "--tolerant and --then need a trace: convert the scenario to one with --trace"),
+        run.name);
+  }
+  auto scenario = ParseScenario(run.text, protocol.vocabulary());
+  if (scenario.ok()) internal::SetAsideUnknownInvariants(protocol, *scenario);
+  if (scenario.ok() && !options.search.empty())
+    scenario = internal::RunOfSearch(protocol, *scenario, options.of_search);
+  if (!scenario.ok()) return RefuseInput(scenario.status(), run.name);
+
+  const std::string words = options.WordsOf(run.name);
+  ReplayOutput recording(
+      options, "replay " + words + (options.search.empty() ? "" : " --search " + options.search));
+  if (run.is_shrunk) {
+    recording.OfferToSave(absl::StrReplaceAll(words, {{" --shrunk", ""}}));
+  } else if (options.search.empty() && !scenario->expect.violation.empty()) {
+    recording.OfferToSave(words);
+  }
+  absl::Status status =
+      recording.OpenTrace(protocol, "replayed-" + StemOf(run.name) + ".trace.jsonl");
+  if (!status.ok()) return RefuseInput(status);
+  const auto attempt = internal::RunAttempt(protocol, *scenario, false, recording.outputs());
+  if (!attempt.ok()) return RefuseInput(attempt.status(), run.name);
+  const ScenarioResult& result = attempt->result;
+  status = recording.WriteFiles(protocol, result.run);
+  recording.Show(result.run, protocol, [&](const RunOutputs& outputs) {
+    protocol.RunScenario(*scenario, false, outputs).status().IgnoreError();
+  });
+  if (status.ok()) status = recording.CheckShown(result.run);
+  int exit_code = ExitCodeOfRun(result.run);
+  if (!attempt->beyond.empty()) std::cout << attempt->beyond << "\n";
+  if (!result.stuck.empty()) {
+    std::cout << "The scenario fails: " << Disagreement({}, result) << "\n";
+    exit_code = FirstOf(exit_code, kViolationFound);
+  } else if (!result.run.violation.has_value() && scenario->flexible.has_value() &&
+             result.run.ending != Ending::kInterrupted && !run.is_shrunk) {
+    std::cout << "An edit can move these steps off their bug. "
+              << (scenario->expect.violation.empty() ? "`run` also searches"
+                                                     : "After `save`, `run` also searches")
+              << " for it near them.\n";
+  }
+  return FirstOf(status.ok() ? kNothingFound : RefuseInput(status), exit_code);
+}
+
 int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions& options) {
   const std::string& name = options.runs.front();
   const auto protocol = options.context.protocols.Find(records.cluster.protocol);
@@ -439,16 +498,16 @@ int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions&
 }
 
 int ReplayOne(const std::string& name, const ReplayOptions& options) {
-  if (WithoutCompression(name).ends_with(".json")) {
-    const std::string instead = options.context.program.Typed("run " + ShellWord(name));
-    return RefuseInput(
-        absl::InvalidArgumentError("a scenario is run with `" + instead + "`, not replayed"), name);
-  }
   const auto run = options.Read(name);
   if (!run.ok()) return RefuseInput(run.status(), name);
   const auto replay = [&] {
     if (run->records.has_value()) return ReplaySurveyed(*run->records, options);
-    return run->seed.has_value() ? ReplaySeed(*run->seed, options) : ReplayTrace(*run, options);
+    if (run->seed.has_value()) return ReplaySeed(*run->seed, options);
+    // A file that is neither gets the error of the format that its name suggests.
+    const bool is_scenario =
+        !TraceProtocol(run->text).ok() &&
+        (WithoutCompression(name).ends_with(".json") || ScenarioProtocol(run->text).ok());
+    return is_scenario ? ReplayScenario(*run, options) : ReplayTrace(*run, options);
   };
   // With --break, replay in this process: the debugger is attached to it, not to a child.
   return options.stop_before.has_value() ? replay() : options.children.Call(replay);
@@ -469,10 +528,14 @@ int ReplayAll(const ReplayOptions& options) {
 
 CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ReplayOptions>(context);
-  options->AddRuns(command,
-                   "Run seeds, or files *.trace.jsonl, compressed (.gz, .zst) or not; or the "
-                   "record directories of a cluster. - is standard input",
-                   "The protocol, for a run seed; a trace specifies its own");
+  options->AddRuns(
+      command,
+      "Run seeds, scenarios, or files *.trace.jsonl, compressed (.gz, .zst) or not; or the "
+      "record directories of a cluster. - is standard input",
+      "The protocol, for a run seed; a file specifies its own");
+  options->AddShrunk(command);
+  command.Add("--search", options->search,
+              "For a saved finding: replay this run of its search, such as variation:3");
   command.Add("--until", options->until, "End the run after this step");
   command.Add("--trace", options->trace, "Write the trace of the run to this file")
       .IsOutputFile(options->trace);
@@ -508,7 +571,8 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
                      "Stop Stampede before this step, if it runs under a debugger. It does not "
                      "stop the node"));
   options->children.AddTo(command);
-  command.Usual({"--until", "--trace", "--scenario", "--state", "--tolerant"});
+  command.Usual({"--shrunk", "--until", "--trace", "--scenario", "--state", "--tolerant"});
+  command.AddExample("12345 --shrunk", "Show the finding of a run seed again, as its hunt did");
   command.AddExample("12345 --trace run.trace.jsonl",
                      "Replay a run seed (pass the same options as to the hunt) and save its trace");
   command.AddExample("run.trace.jsonl --state r1", "Show what each step changes in r1");

@@ -111,33 +111,32 @@ absl::Status CheckReportOptions(ReportOptions& options) {
 // Makes `run` and records it for the report.
 absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_defect,
                                            const ReportOptions& options) {
-  const auto commands = [&](report::RecordedRun& made, const std::string& what,
-                            const std::string& arguments) {
+  const auto commands = [&](report::RecordedRun& made, const std::string& arguments) {
     const Program& program = options.context.program;
-    made.commands.push_back(
-        {what == "run" ? "Run it again" : "Replay it", program.Recorded(what + " " + arguments)});
+    made.commands.push_back({"Replay it", program.Recorded("replay " + arguments)});
     made.commands.push_back({"Step through it", program.Recorded("debug " + arguments)});
-    made.commands.push_back({"Shrink it", program.Recorded("shrink " + arguments)});
+    if (!run.is_shrunk)
+      made.commands.push_back({"Shrink it", program.Recorded("shrink " + arguments)});
   };
   const std::uint64_t most =
       options.is_picture() && !options.why ? kMostInPicture : report::kAnySteps;
   if (run.seed.has_value()) {
     auto made = report::ReportOfSeed(*options.chosen->runs, *run.seed, most);
     if (!made.ok()) return made;
-    commands(made->run, "replay", std::to_string(*run.seed) + options.chosen->command_options);
+    commands(made->run, std::to_string(*run.seed) + options.chosen->command_options);
     return made;
   }
   const auto protocol = ProtocolOf(run, options.context.protocols);
   if (!protocol.ok()) return protocol.status();
   if (run.records.has_value()) {
     auto made = report::ReportOfRecords(**protocol, *run.records, most);
-    if (made.ok()) commands(made->run, "replay", options.WordsOf(run.name));
+    if (made.ok()) commands(made->run, options.WordsOf(run.name));
     return made;
   }
   const bool traced = TraceProtocol(run.text).ok();
   auto made = traced ? report::ReportOfTrace(**protocol, run.text, most)
                      : report::ReportOfScenario(**protocol, run.text, without_defect, most);
-  if (made.ok()) commands(made->run, traced ? "replay" : "run", ShellWord(run.name));
+  if (made.ok()) commands(made->run, options.WordsOf(run.name));
   return made;
 }
 
@@ -245,6 +244,7 @@ CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
                   "For svg and mermaid: only the steps that led to the violation");
   command.AddFlag("--without-defect", options->without_defect,
                   "For a scenario: also show the run without its planted defect, side by side");
+  options->AddShrunk(command);
   options->children.AddTo(command);
   command.Usual({"--out", "--why", "--without-defect"});
   command.AddExample("finding.json -o finding.html", "A page to step through in a browser");

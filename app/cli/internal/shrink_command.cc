@@ -26,7 +26,6 @@ struct ShrinkCommandOptions : RunsOptions {
   std::string out;
   std::string time;
   bool any_setup = false;
-  std::optional<std::uint64_t> shrink_runs;
   bool saves = false;
   std::string name;  // of the test to save
   // Parsed from the options above.
@@ -127,6 +126,7 @@ struct FailingRun {
   const ProtocolDriver* protocol = nullptr;
   scenario::Scenario scenario;
   std::optional<RunSettings> of_trace;
+  RunOutcome recorded;  // only of a run seed
 };
 
 // The choices that led to the run, as far as they are known.
@@ -160,7 +160,7 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   outputs.scenario = &failing.scenario;
   if (run.seed.has_value()) {
     failing.protocol = options.chosen->protocol;
-    options.chosen->runs->Record(*run.seed, outputs);
+    failing.recorded = options.chosen->runs->Record(*run.seed, outputs);
     return failing;
   }
   const auto unfit = [&run](const absl::Status& status) {
@@ -201,9 +201,12 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
            const Executor& variants) {
   const auto failing = AsScenario(run, options);
   if (!failing.ok()) return RefuseInput(failing.status());
-  // The scenario of a finding is saved as it is, unless its shrinking was cut short.
+  // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A
+  // run that `replay --scenario` has only recorded has no title.
   const bool is_finding = options.saves && failing->scenario.finding.has_value();
-  if (is_finding && failing->scenario.steps.size() <= kMaxStepsOfATest)
+  const bool shrinks_further = failing->scenario.title.empty() || options.shrink_runs.has_value() ||
+                               options.most_time.has_value();
+  if (is_finding && (failing->scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further))
     return SaveTest(failing->scenario, *failing->protocol, options);
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
@@ -217,6 +220,12 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const std::string where = options.runs.size() == 1 ? "" : run.name;
   // Its bug may have been fixed already.
   if (!report.ok() && is_finding) return SaveTest(failing->scenario, *failing->protocol, options);
+  if (const RunOutcome& recorded = failing->recorded; recorded.violation.has_value()) {
+    const std::string mismatch =
+        ReplayMismatch(recorded, report.ok() ? report->before : RunOutcome());
+    if (!mismatch.empty()) LogError(mismatch + ", which `replay --trace` writes");
+    if (!mismatch.empty() && !report.ok()) return kNondeterminism;
+  }
   if (!report.ok()) return RefuseInput(report.status(), where);
   const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
   if (options.saves) {

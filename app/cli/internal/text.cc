@@ -172,7 +172,7 @@ std::string TakeNodeOption(std::vector<std::string>& words, const std::string& o
   return command;
 }
 
-std::string ShellWords(std::string_view line) {
+std::vector<std::string> SplitShellWords(std::string_view line) {
   std::vector<std::string> words;
   std::string word;
   bool in_word = false;
@@ -200,8 +200,12 @@ std::string ShellWords(std::string_view line) {
   TakeNodeOption(words);
   TakeNodeOption(words, "--cluster");
   MaelstromOptions::TakeFrom(words);
+  return words;
+}
+
+std::string ShellWords(std::string_view line) {
   std::string quoted_again;
-  for (const std::string& one : words)
+  for (const std::string& one : SplitShellWords(line))
     quoted_again += (quoted_again.empty() ? "" : " ") + ShellWord(one);
   return quoted_again;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
@@ -35,6 +36,14 @@ absl::Status MakeFolder(const std::string& path) {
   if (mkdir(path.c_str(), 0777) == 0) return SyncFolder(above);
   if (errno == EEXIST && fs::is_directory(path, error)) return absl::OkStatus();
   return SystemError("cannot create the directory " + path);
+}
+
+absl::StatusOr<std::string> MakeTemporaryFolder() {
+  std::error_code error;
+  const fs::path above = fs::temp_directory_path(error);
+  std::string path = (error ? fs::path("/tmp") : above) / "stampede-XXXXXX";
+  if (mkdtemp(path.data()) == nullptr) return SystemError("cannot create " + path);
+  return path;
 }
 
 absl::Status SyncFolder(const std::string& path) {

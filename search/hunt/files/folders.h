@@ -8,11 +8,15 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 
 namespace stampede::internal {
 
 // Creates the folder and its parents if needed, and syncs them to disk.
 absl::Status MakeFolder(const std::string& path);
+
+// Creates a private folder in $TMPDIR, for a file that the user needs but has given no place.
+absl::StatusOr<std::string> MakeTemporaryFolder();
 
 // Syncs the folder's entries to disk, which fsync(2) of a file does not do.
 absl::Status SyncFolder(const std::string& path);

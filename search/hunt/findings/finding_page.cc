@@ -29,7 +29,9 @@ absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report,
   const std::string history = HistoryOfRun(*kept);
   report::RecordedRun& run = kept->run;
   for (const auto& [does, line] : report.page_commands) run.commands.push_back({does, line});
-  run.commands.push_back({"Replay the original run", replay_command});
+  run.commands.push_back(
+      {report.scenario.empty() ? "Replay this run" : "Replay its origin, the run before shrinking",
+       replay_command});
   constexpr std::string_view kReplay = " replay ";
   if (const std::size_t at = replay_command.find(kReplay); at != std::string::npos) {
     std::string debug = replay_command;

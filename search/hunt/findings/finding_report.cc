@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_page.h"
@@ -24,14 +26,18 @@ report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDrive
                          FindingReport& report) {
   const auto shrunk = ShrinkWithin(limits, protocol, scenario);
   if (!shrunk.ok()) {
+    // The scenario passes, or does not even fit the protocol.
+    if (absl::IsInvalidArgument(shrunk.status()))
+      report.mismatch = ReplayMismatch(report.outcome, RunOutcome());
     report.not_shrunk = std::string(shrunk.status().message());
     return {};
   }
+  report.mismatch = ReplayMismatch(report.outcome, shrunk->before);
   report.scenario = ShrunkFile(*shrunk, protocol, command);
   // A finding that is known by its place has its violation's signature, however far it was shrunk.
   report.provisional = shrunk->signature.empty() ||
                        (shrunk->cut_short && !IsKnownByPlace(*report.outcome.violation));
-  if (!report.provisional) {
+  if (!report.provisional && limits.rules != nullptr) {
     report.signature = shrunk->signature;
     report.story_signature = shrunk->story_signature;
     report.needs = shrunk->needs;
@@ -80,7 +86,43 @@ absl::Status WriteFindingPage(const std::string& name, const ProtocolDriver& pro
   return called->value.empty() ? absl::OkStatus() : absl::UnavailableError(called->value);
 }
 
+// For a hunt without a folder. Only the trace then shows what the run did.
+absl::Status KeepTrace(const SeededRuns& runs, const std::string& command,
+                       const RunExecutor& executor, FindingReport& report) {
+  const auto folder = internal::MakeTemporaryFolder();
+  if (!folder.ok()) return folder.status();
+  const auto called = executor.Call([&] {
+    std::ostringstream trace;
+    RunOutputs outputs;
+    outputs.trace = &trace;
+    outputs.command = command;
+    runs.Record(report.outcome.seed, outputs);
+    return trace.str();
+  });
+  if (!called.ok()) return called.status();
+  report.trace_file = *folder + "/story.trace.jsonl";
+  return WriteFile(report.trace_file, called->value);
+}
+
 }  // namespace
+
+std::string ReplayMismatch(const RunOutcome& run, const RunOutcome& replayed) {
+  const std::string& invariant = run.violation->invariant;
+  // Whether a step hangs or exhausts the memory also depends on the machine.
+  if (IsFatal(invariant) && invariant != kCrashName) return "";
+  // A run that ends its process has no fingerprint.
+  if (replayed.violation.has_value() && replayed.violation->invariant == invariant &&
+      (invariant == kCrashName ? replayed.violation->step == run.violation->step
+                               : replayed.fingerprint == run.fingerprint))
+    return "";
+  return absl::StrCat("the scenario that was recorded from run seed ", run.seed,
+                      " does not repeat that run: it ",
+                      replayed.violation.has_value()
+                          ? absl::StrCat("violates ", replayed.violation->invariant, " in step ",
+                                         replayed.violation->step, ", after other steps")
+                          : "violates nothing",
+                      ". This is a bug in Stampede; please report it with the trace");
+}
 
 FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOptions& options,
                                  std::string why) {
@@ -133,18 +175,24 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     outputs.trace = trace.stream();
   }
   const RunOutcome again = runs.Record(seed, outputs);
+  auto not_deterministic =
+      absl::AbortedError("run seed " + std::to_string(seed) +
+                         " gave a different result on replay: the protocol is not deterministic");
   // The fingerprint is 0 if the run ended its process and the hunt could not repeat it.
   const bool known = finding.outcome.fingerprint != 0;
-  if (known && again.fingerprint != finding.outcome.fingerprint) {
-    return absl::AbortedError(
-        "run seed " + std::to_string(seed) +
-        " gave a different result on replay: the protocol is not deterministic");
-  }
+  if (known && again.fingerprint != finding.outcome.fingerprint) return not_deterministic;
   keep(report.trace_file, traced.ok() ? trace.Close() : traced);
   report::Causes causes;
   if (std::optional<ShrinkLimits> limits = options.shrink; limits.has_value()) {
     limits->found_by = runs.StrategyOf(seed);
     causes = AddShrunk(scenario, protocol, *limits, outputs.command, report);
+  }
+  if (!report.mismatch.empty() && !is_fatal &&
+      runs.Record(seed, {}).fingerprint != again.fingerprint)
+    return not_deterministic;
+  if (!report.mismatch.empty() && !writes) {
+    keep(report.trace_file,
+         KeepTrace(runs, outputs.command, RunExecutor(options.children), report));
   }
   if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
     causes = report::TellCauses(again, protocol.vocabulary(),
@@ -162,9 +210,9 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   }
   if (!report.scenario_file.empty() && options.command_with) {
     const std::string file = std::filesystem::path(report.scenario_file).filename().string();
-    report.page_commands = {{"Replay this run, from the file beside this page",
-                             options.command_with("run " + file + " --verbose")},
-                            {"Step through it", options.command_with("debug " + file)}};
+    report.page_commands = {
+        {"Replay this run, from the file beside this page", options.command_with("replay " + file)},
+        {"Step through it", options.command_with("debug " + file)}};
   }
   // After an interrupt, skip the page: `stampede report` can make it from the trace.
   if (!writes || ChildStop().load()) return report;
@@ -238,6 +286,7 @@ Json FindingToJson(const FindingReport& report) {
   if (report.provisional) json["provisional"] = true;
   if (!report.trace_file.empty()) json["trace_file"] = report.trace_file;
   if (!report.not_shrunk.empty()) json["not_shrunk"] = report.not_shrunk;
+  if (!report.mismatch.empty()) json["mismatch"] = report.mismatch;
   if (!report.not_written.empty()) json["not_written"] = report.not_written;
   if (!report.scenario.empty()) json["scenario"] = *ParseJson(report.scenario);
   if (report.scenario_violation.has_value()) {
@@ -249,6 +298,7 @@ Json FindingToJson(const FindingReport& report) {
   if (!report.scenario_file.empty()) json["scenario_file"] = report.scenario_file;
   if (!report.page_file.empty()) json["page_file"] = report.page_file;
   json["replay_command"] = report.replay_command;
+  if (!report.shrunk_command.empty()) json["shrunk_command"] = report.shrunk_command;
   return json;
 }
 

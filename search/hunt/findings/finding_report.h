@@ -23,10 +23,10 @@ namespace stampede {
 
 // The report of one finding, which may represent others of its group (see Finding).
 struct FindingReport {
-  RunOutcome outcome;                // with a violation
-  std::optional<std::uint64_t> run;  // the run's number, if it is from a hunt
-  std::uint64_t count = 1;           // findings represented, including this one
-  std::string replay_command;
+  RunOutcome outcome;                       // with a violation
+  std::optional<std::uint64_t> run;         // the run's number, if it is from a hunt
+  std::uint64_t count = 1;                  // findings represented, including this one
+  std::string replay_command;               // of the origin: the run before shrinking
   std::string trace_file;                   // empty: none was written
   std::vector<std::string> scenario_steps;  // the shrunk scenario as text; empty: not shrunk
   std::string scenario;                     // the text of the scenario file
@@ -35,7 +35,7 @@ struct FindingReport {
   std::string not_shrunk;                   // why shrinking failed; empty if it did not
   std::string not_written;                  // which file could not be written and why, or empty
   LastEvents last_events;                   // from the shrunk scenario, if there is one
-  // The group's signature. If `provisional`, it is only the signature of the violation.
+  // The group's signature: that of the violation, unless the rules of a corpus have shrunk it.
   std::string signature;
   bool provisional = true;  // the finding was not shrunk, or shrinking was cut short
   std::string rule = {};  // the invariant's claim; empty for an assertion, whose name is its claim
@@ -45,7 +45,7 @@ struct FindingReport {
   std::vector<std::string> causes = {};  // in place of `last_events`: see report::TellCauses()
   std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
   std::vector<std::uint64_t> asides = {};  // of `causes`
-  // See ShrinkReport. A provisional report, and one of an earlier version, has neither.
+  // See ShrinkReport. Only a report for a corpus has these, and only if it is not provisional.
   std::string story_signature = {};
   std::optional<std::vector<std::string>> needs = {};
   std::string strategy = {};      // that made the run; empty if not known
@@ -58,6 +58,8 @@ struct FindingReport {
   std::vector<std::string> faults = {};  // those of `scenario_steps` that inject one
   std::vector<std::string> path = {};    // see ShrinkReport
   std::string outline = {};              // see ShrinkReport
+  std::string shrunk_command = {};       // replays the shrunk run; like `save_command`, not stored
+  std::string mismatch = {};             // see ReplayMismatch()
 
   void SetCauses(report::Causes told) {
     causes = std::move(told.lines);
@@ -77,8 +79,8 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, faults, path, outline)
-  STAMPEDE_LEFT_OUT(save_command, page_commands)
+                  actions, faults, path, outline, mismatch)
+  STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command)
 };
 
 struct FindingReportOptions {
@@ -94,6 +96,8 @@ struct FindingReportOptions {
   std::optional<ChildLimits> children = std::nullopt;
   // Makes a command for a file from its arguments, such as "debug story.json". May be null.
   std::function<std::string(const std::string& arguments)> command_with = nullptr;
+  // Sets `shrunk_command` and `save_command` once the report's files are in place. May be null.
+  std::function<void(FindingReport&)> add_commands = nullptr;
 };
 
 // Repeats the finding's run, shrinks it and writes its files. Returns a report even if shrinking or
@@ -101,6 +105,10 @@ struct FindingReportOptions {
 absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const ProtocolDriver& protocol,
                                             const SeededRuns& runs,
                                             const FindingReportOptions& options);
+
+// How `replayed`, the run of the scenario that was recorded from `run`, differs from it; "" if it
+// does not. Shrinking, `save` and the corpus rely on that, so a difference is a bug in Stampede.
+std::string ReplayMismatch(const RunOutcome& run, const RunOutcome& replayed);
 
 // A report with only the hunt's own data about the finding. `why` becomes its `not_shrunk`.
 FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOptions& options,
@@ -128,6 +136,9 @@ std::string RuleOf(const std::string& invariant, const ProtocolDriver& protocol)
 
 // The lines of the report's scenario without its title, to be pasted into a file.
 std::vector<std::string> ScenarioToPaste(const FindingReport& report);
+
+// The commands that show the report's run again and save it, and then its origin, as lines.
+std::vector<std::string> CommandsOf(const FindingReport& report);
 
 // The report as human-readable text.
 std::string ShowFinding(const FindingReport& report, const TextStyle& style = {});

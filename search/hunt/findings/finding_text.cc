@@ -67,22 +67,18 @@ Lines FootOf(const FindingReport& report) {
   Lines foot = {""};
   if (!report.page_file.empty()) foot.push_back("  Report:      " + report.page_file);
   if (!report.scenario_file.empty()) foot.push_back("  Scenario:    " + report.scenario_file);
-  if (!report.trace_file.empty()) foot.push_back("  Trace:       " + report.trace_file);
   if (report.has_logs) {
     foot.push_back("  All logs:    " +
                    report.trace_file.substr(0, report.trace_file.rfind("trace.jsonl")) + "*.log");
   }
   if (!report.not_written.empty()) foot.push_back("  Not written: " + report.not_written);
+  for (const std::string& line : CommandsOf(report)) foot.push_back("  " + line);
+  if (!report.trace_file.empty()) {
+    foot.push_back("  Trace:       " + report.trace_file +
+                   (report.scenario_violation.has_value() ? " (of the origin)" : ""));
+  }
   if (!report.strategy.empty())
     foot.push_back("  Found by:    --strategy " + WithoutNewlines(report.strategy));
-  if (!report.save_command.empty()) foot.push_back("  Save a test: " + report.save_command);
-  foot.push_back("  Replay it:   " + report.replay_command);
-  if (report.scenario_violation.has_value()) {
-    foot.push_back(
-        "               (the original run, with " + std::to_string(report.outcome.steps) +
-        " steps" +
-        (report.is_small_plan ? "; the scenario is a new run, and may show another bug)" : ")"));
-  }
   return foot;
 }
 
@@ -107,7 +103,8 @@ FindingParts PartsOf(const FindingReport& report) {
                          (of_two_runs ? " before shrinking" : "") + ", taken by " + node + " at " +
                          ShowMilliseconds(violation.at) + " of virtual time");
   if (report.count > 1)
-    parts.middle.push_back("  " + std::to_string(report.count) + " runs failed like this one");
+    parts.middle.push_back("  " + std::to_string(report.count) +
+                           " runs failed like this one, not necessarily for the same reason");
   if (!report.scenario.empty()) {
     parts.middle.emplace_back("");
     parts.middle.emplace_back(report.shortest
@@ -116,8 +113,11 @@ FindingParts PartsOf(const FindingReport& report) {
                                     "limit, see --shrink-for and --shrink-runs):");
     for (const std::string& line : ScenarioToPaste(report)) parts.scenario.push_back("    " + line);
   }
-  if (!report.not_shrunk.empty())
+  if (!report.mismatch.empty()) {
+    parts.heading = {"", "  Warning: " + WithoutNewlines(report.mismatch) + "."};
+  } else if (!report.not_shrunk.empty()) {
     parts.heading = {"", "  It could not be shrunk: " + report.not_shrunk};
+  }
   parts.events = EventsOf(report);
   if (!parts.events.empty()) {
     parts.heading.emplace_back("");
@@ -361,6 +361,18 @@ std::vector<std::string> ScenarioToPaste(const FindingReport& report) {
       lines.push_back(line);
     }
   }
+  return lines;
+}
+
+std::vector<std::string> CommandsOf(const FindingReport& report) {
+  const bool has_own = !report.shrunk_command.empty();
+  Lines lines = {"Replay it:   " + (has_own ? report.shrunk_command : report.replay_command)};
+  if (!report.save_command.empty()) lines.push_back("Save a test: " + report.save_command);
+  if (!report.scenario_violation.has_value()) return lines;
+  lines.push_back(absl::StrCat(
+      "Origin:      a run of ", report.outcome.steps, " steps",
+      report.is_small_plan ? ", of whose faults this new run has some" : "", ": ",
+      has_own ? report.replay_command : absl::StrCat("run seed ", report.outcome.seed)));
   return lines;
 }
 

@@ -13,11 +13,18 @@ ShrinkBudget::ShrinkBudget(const ShrinkLimits& limits, const ShrinkPlan& plan,
     : limits_(limits),
       usual_events_(plan.events),
       events_of_start_(plan.events_of_start),
+      events_of_child_(plan.events_of_child),
       counts_events_(!limits.time.has_value() && limits.runs == ShrinkLimits().runs),
       seen_runs_(CurrentRunPosition().runs),
       steps_before_(steps_before),
       fewest_steps_(steps_before) {
   if (limits_.progress) limits_.progress(steps_before_, {0, steps_before_});
+}
+
+ShrinkBudget ShrinkBudget::InChild() const {
+  ShrinkBudget own = *this;
+  own.seen_runs_ = CurrentRunPosition().runs;
+  return own;
 }
 
 void ShrinkBudget::NoteScenario(const scenario::Scenario& scenario, bool has_failed) {
@@ -27,10 +34,11 @@ void ShrinkBudget::NoteScenario(const scenario::Scenario& scenario, bool has_fai
   if (limits_.progress) limits_.progress(steps_before_, {runs, fewest_steps_});
 }
 
-// A fork is dear, and a hang takes a part of the --step-timeout.
+// A hang takes a part of the --step-timeout.
 void ShrinkBudget::NoteRunInChild(const RunOutcome& outcome) {
   const bool hangs = outcome.violation.has_value() && outcome.violation->invariant == kHangName;
-  events_ += outcome.steps + events_of_start_ + usual_events_ / (hangs ? 64 : 4'096);
+  events_ += outcome.steps + events_of_start_ + (hangs ? usual_events_ / 64 : events_of_child_);
+  NoteSearching();  // or the parent of this process would take it to hang
 }
 
 // Where several runs were made since the last call, the last one stands for all.
@@ -47,6 +55,19 @@ bool ShrinkBudget::IsStopped() {
       is_late || ChildStop().load() || (limits_.stop != nullptr && limits_.stop->load());
   cut_short |= is_stopped;
   return is_stopped;
+}
+
+void ShrinkBudget::ShareAtMost(double fraction) {
+  double used =
+      static_cast<double>(tried_) / static_cast<double>(std::max<std::uint64_t>(limits_.runs, 1));
+  if (limits_.time.has_value()) used = std::max(used, elapsed() / *limits_.time);
+  if (counts_events_)
+    used = std::max(used, static_cast<double>(Spent()) / static_cast<double>(usual_events_));
+  share = std::min(share, used + fraction);
+}
+
+bool ShrinkBudget::IsStalled() {
+  return counts_events_ && Spent() - spent_at_progress_ > usual_events_ / 8;
 }
 
 bool ShrinkBudget::IsOver() {

@@ -16,12 +16,17 @@ class ShrinkBudget {
   // REQUIRES: `limits` outlive this.
   ShrinkBudget(const ShrinkLimits& limits, const ShrinkPlan& plan, std::size_t steps_before);
 
+  // The same limits for a child process, which counts its runs from 0.
+  ShrinkBudget InChild() const;
+
   // The runs end their process or never end, so a limit of runs alone might mean hours.
   void NoteDearRuns() { counts_events_ = !limits_.time.has_value(); }
   // Counts a run that a child has made. Those of this thread count by themselves.
   void NoteRunInChild(const RunOutcome& outcome);
   // Counts the work of a scenario's steps, and reports progress. Call it after its run.
   void NoteScenario(const scenario::Scenario& scenario, bool has_failed);
+
+  void NoteProgress() { spent_at_progress_ = Spent(); }
 
   // The events of all runs so far, and what each start costs in events.
   std::uint64_t Spent();
@@ -33,6 +38,11 @@ class ShrinkBudget {
   bool IsStopped();
   // Whether the current pass has used its `share` of the limits. Call it before every run.
   bool IsOver();
+  // Whether an eighth of the usual events has passed since NoteProgress().
+  bool IsStalled();
+
+  // Lets the current pass use at most this further fraction of the limits.
+  void ShareAtMost(double fraction);
 
   double share = 1;  // the fraction of the limits usable by the end of the current pass
   std::uint64_t runs = 0;
@@ -45,11 +55,13 @@ class ShrinkBudget {
   const Clock::time_point start_ = Clock::now();
   std::uint64_t usual_events_;
   std::uint64_t events_of_start_;
+  std::uint64_t events_of_child_;
   bool counts_events_;
   std::uint64_t seen_runs_;
   std::size_t steps_before_;
   std::size_t fewest_steps_;
   std::uint64_t events_ = 0;
+  std::uint64_t spent_at_progress_ = 0;
   std::uint64_t tried_ = 0;
 };
 

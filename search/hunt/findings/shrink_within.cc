@@ -6,13 +6,14 @@
 
 #include "absl/strings/str_split.h"
 #include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/findings/other_causes.h"
 #include "stampede/hunt/findings/shrinker.h"
 #include "stampede/hunt/process/helpers.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
+#include "stampede/replay/shrink/stuck_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -28,24 +29,89 @@ struct LastRun {
   STAMPEDE_FIELDS(LastRun, outcome, events, causes)
 };
 
-// Describes the result of shrinking: its run, its identity, and its form as a test.
+// What the passes have made of a run.
+struct PassesResult {
+  Shrunk best;
+  bool is_small_plan = false;
+};
+
+// The same as a child sends it.
+struct PassesText {
+  std::string scenario;
+  bool finished = false;
+  bool is_small_plan = false;
+  std::uint64_t runs = 0;
+  bool cut_short = false;
+  STAMPEDE_FIELDS(PassesText, scenario, finished, is_small_plan, runs, cut_short)
+};
+
+// Most passes look into runs, so they repeat a run that crashes up to its fatal step. Code that
+// corrupts memory may end that process all the same, and then this returns nothing.
+std::optional<PassesResult> RunPassesInChild(internal::Shrinker& outer,
+                                             const internal::ShrinkPlan& plan) {
+  const ProtocolDriver& protocol = outer.protocol();
+  internal::ShrinkBudget& budget = outer.budget();
+  const auto run_passes = [&]() -> absl::StatusOr<PassesText> {
+    internal::ShrinkBudget own = budget.InChild();
+    internal::Shrinker shrinker(outer.limits(), protocol, plan, own, /*inspects=*/true);
+    if (auto status = shrinker.Begin(outer.original()); !status.ok()) return status;
+    shrinker.RunPasses(plan.passes);
+    return PassesText{WriteScenario(shrinker.best().scenario, protocol.vocabulary(), ""),
+                      shrinker.best().finished, shrinker.is_small_plan(), own.runs, own.cut_short};
+  };
+  CallOptions options;
+  options.limits = *outer.limits().children;
+  options.stop = [&budget] { return budget.IsStopped(); };
+  options.patience = options.limits.step_timeout;
+  options.error = ChildProcess::StandardError::kShared;
+  const auto called = CallInChild([&] { return internal::ResultText(run_passes()); }, options);
+  if (!called.ok() || called->stopped || called->death.has_value()) return std::nullopt;
+  const auto text = internal::ReadResult<PassesText>(called->value);
+  if (!text.ok()) return std::nullopt;
+  auto best = ParseScenario(text->scenario, protocol.vocabulary());
+  if (!best.ok() || !outer.FailsUnguarded(*best)) return std::nullopt;
+  budget.runs = text->runs;
+  budget.cut_short |= text->cut_short;
+  return PassesResult{{*std::move(best), text->runs, text->finished}, text->is_small_plan};
+}
+
+// The end of a fault that was removed does nothing, but a file with it cannot be read.
+void RemoveLooseEnds(Scenario& scenario) {
+  const std::vector<scenario::Step> steps = scenario.steps;
+  std::erase_if(scenario.steps, [&steps](const scenario::Step& step) {
+    const auto* end = std::get_if<scenario::EndRule>(&step.action);
+    return end != nullptr && std::ranges::count(steps, end->name, &scenario::Step::name) == 0;
+  });
+}
+
+// Describes the result of shrinking: its form as a test, and the run of that test.
 class ShrinkReporter {
  public:
   explicit ShrinkReporter(internal::Shrinker& shrinker) : shrinker_(shrinker) {}
 
-  ShrinkReport Report() && {
-    report_.shrunk = shrinker_.best();
-    report_.is_small_plan = shrinker_.is_small_plan();
+  ShrinkReport Report(PassesResult result) && {
+    report_.shrunk = std::move(result.best);
+    report_.is_small_plan = result.is_small_plan;
+    report_.before = shrinker_.original_run();
+    RemoveLooseEnds(report_.shrunk.scenario);
+    RunOutcome outcome =
+        shrinker_.RunInFull(report_.shrunk.scenario).value_or(ScenarioResult()).run;
     // With the shorter timeout of the variants, a step that is only slow looks like the hang.
-    if (invariant_ == kHangName && report_.shrunk.scenario != shrinker_.original() &&
-        !shrinker_.IsAlike(
-            shrinker_.RunInFull(report_.shrunk.scenario).value_or(ScenarioResult()).run))
+    if (invariant_ == kHangName && !shrinker_.IsAlike(outcome)) {
       report_.shrunk = {shrinker_.original()};
+      outcome = shrinker_.original_run();
+    }
     report_.shrunk.finished &= !shrinker_.budget().cut_short;
     report_.shrunk.runs = shrinker_.budget().runs;
-    MakeLastRun();
-    Identify();
-    MakeTest();
+    // A run near the memory limit may end otherwise each time.
+    if (HasSameInvariant(outcome)) {
+      report_.shrunk.scenario.expect.violation = outcome.violation->invariant;
+      MakeTest(*outcome.violation);
+      // The finding shows the very run that `save` keeps.
+      if (!report_.test.has_value() || !Tell(*report_.test)) Tell(report_.shrunk.scenario);
+    }
+    report_.signature = SignatureOf(shrinker_.violation());
+    shrinker_.rules().Identify(report_);
     report_.cut_short = shrinker_.budget().cut_short;
     report_.seconds = shrinker_.budget().elapsed();
     return std::move(report_);
@@ -54,15 +120,20 @@ class ShrinkReporter {
  private:
   bool is_opaque() const { return StepsAreOpaque(protocol_.vocabulary()); }
 
-  void MakeTest() {
+  bool HasSameInvariant(const RunOutcome& outcome) const {
+    return outcome.violation.has_value() &&
+           internal::NameOfKind(*outcome.violation) == internal::NameOfKind(shrinker_.violation());
+  }
+
+  void MakeTest(const Violation& violation) {
     const Scenario& best = report_.shrunk.scenario;
-    if (report_.violation.invariant.empty()) return;
     const Vocabulary vocabulary = protocol_.vocabulary();
     const auto called = executor_.Call([&] {
       return shrinker_.KeepingStart(best, [&] {
-        return WriteScenario(internal::AsRegressionTest(protocol_, best, report_.violation,
-                                                        shrinker_.guard().MaxJump(best)),
-                             vocabulary, "");
+        Scenario test =
+            internal::AsRegressionTest(protocol_, best, violation, shrinker_.guard().MaxJump(best));
+        if (IsOfLiveness(invariant_)) test = internal::WithStuckAfter(protocol_, std::move(test));
+        return WriteScenario(test, vocabulary, "");
       });
     });
     if (!called.ok() || called->death.has_value()) return;
@@ -70,18 +141,13 @@ class ShrinkReporter {
       report_.test = *std::move(test);
   }
 
-  void MakeLastRun() {
-    const Scenario& best = report_.shrunk.scenario;
+  // Returns false if the scenario does not fail as the original does.
+  bool Tell(const Scenario& best) {
     LastRun last = executor_.in_process() ? LastRun() : TellInChild(best);
-    if (!last.outcome.violation.has_value()) {
-      last.outcome = shrinker_.RunInFull(best).value_or(ScenarioResult()).run;
-    }
-    // A run near the memory limit may end otherwise each time.
-    if (!last.outcome.violation.has_value() || internal::NameOfKind(*last.outcome.violation) !=
-                                                   internal::NameOfKind(shrinker_.violation()))
-      return;
+    if (!last.outcome.violation.has_value())
+      last.outcome = shrinker_.RunInFull(best, {}).value_or(ScenarioResult()).run;
+    if (!HasSameInvariant(last.outcome)) return false;
     report_.violation = *last.outcome.violation;
-    report_.shrunk.scenario.expect.violation = report_.violation.invariant;
     report_.steps = last.outcome.steps;
     report_.last_events = std::move(last.events);
     if (executor_.in_process()) {
@@ -95,6 +161,7 @@ class ShrinkReporter {
     report_.worths = std::move(last.causes.worths);
     report_.logs = std::move(last.causes.logs);
     if (invariant_ == kHangName && is_opaque() && !executor_.in_process()) LookAtHang();
+    return true;
   }
 
   report::Causes CausesOf(const RunOutcome& outcome, const Scenario& scenario) const {
@@ -122,25 +189,6 @@ class ShrinkReporter {
       report_.violation.details =
           absl::StrSplit(said.substr(at + internal::kHangReport.size()), '\n', absl::SkipEmpty());
     }
-  }
-
-  void Identify() {
-    constexpr std::size_t kMostSteps = 40;
-    const Scenario& best = report_.shrunk.scenario;
-    const Violation& violation = shrinker_.violation();
-    internal::FailureSite site;
-    if (!IsFatal(invariant_)) site = internal::SiteKeepingStart(protocol_, best);
-    report_.story_signature = site.signature;
-    report_.signature = IsKnownByPlace(violation) ? SignatureOf(violation) : site.signature;
-    if (IsKnownByPlace(violation) || site.signature.empty() || shrinker_.budget().IsStopped() ||
-        (best.steps.size() > kMostSteps && !report_.shrunk.finished)) {
-      return;
-    }
-    report_.needs = internal::NeededCauses(
-        best, protocol_, [this](const Scenario& other) { return shrinker_.FailsUnguarded(other); });
-    report_.signature = internal::SignatureWithCauses(site.signature, *report_.needs);
-    report_.path = site.path;
-    report_.outline = internal::SignatureWithCauses(site.outline, *report_.needs);
   }
 
   // The child keeps only the last events: the whole story of a storm may exceed the memory limit.
@@ -179,8 +227,16 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
   internal::ShrinkBudget budget(limits, plan, scenario.steps.size());
   internal::Shrinker shrinker(limits, protocol, plan, budget);
   if (auto status = shrinker.Begin(scenario); !status.ok()) return status;
-  shrinker.RunPasses(plan.passes);
-  ShrinkReport report = ShrinkReporter(shrinker).Report();
+  std::optional<PassesResult> result;
+  // A step that hangs or exhausts the memory would take too long to find in each run.
+  if (const std::string& invariant = shrinker.violation().invariant;
+      limits.children.has_value() && (invariant == kCrashName || !IsFatal(invariant)))
+    result = RunPassesInChild(shrinker, plan);
+  if (!result.has_value()) {
+    shrinker.RunPasses(plan.passes);
+    result = {shrinker.best(), shrinker.is_small_plan()};
+  }
+  ShrinkReport report = ShrinkReporter(shrinker).Report(*std::move(result));
   report.actions_before = CountActions(scenario);
   return report;
 }

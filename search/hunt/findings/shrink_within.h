@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -19,6 +20,10 @@
 #include "stampede/replay/shrink/shrink_guard.h"
 
 namespace stampede {
+namespace internal {
+class Shrinker;
+class ShrinkRules;
+}  // namespace internal
 
 // With neither `time` nor `runs`, the limit is a number of events, which does not depend on the
 // machine's load. It also applies without `time` to a run that ends its process or never ends.
@@ -29,7 +34,7 @@ struct ShrinkLimits {
   std::uint64_t runs = ~std::uint64_t{0};
   // Optional; another thread may set it to end shrinking. In a child, ChildStop() does so too.
   const std::atomic<bool>* stop = nullptr;
-  // Unless empty, called before every run with the number of steps at the start.
+  // Unless empty, called before every run with the number of the scenario's steps at the start.
   std::function<void(std::size_t steps_before, const ShrinkProgress&)> progress = {};
   // If set, each run is made in its own child process, for runs that crash or hang. When a hang is
   // shrunk, many candidates hang too, so a step gets 1/20 of the timeout, but at least 100 ms.
@@ -37,6 +42,8 @@ struct ShrinkLimits {
   // The choices that led to the run; for a file, ChoicesOfFile(). Shrinking keeps what they fix.
   RunChoices choices = {};
   std::optional<Strategy> found_by = {};  // it is likely to find the failure again
+  // Null: any run with the same invariant and kind is the same failure.
+  std::unique_ptr<internal::ShrinkRules> (*rules)(internal::Shrinker&) = nullptr;
 };
 
 struct ShrinkReport {
@@ -44,8 +51,8 @@ struct ShrinkReport {
   std::size_t actions_before = 0;  // see CountActions
   std::chrono::duration<double> seconds{};
   bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
-  // The key that groups findings: `story_signature` and `needs`, or SignatureOf() if the violation
-  // IsKnownByPlace().
+  // SignatureOf() the violation. The rules of a corpus (hunt/known/same_site.h) replace it, and
+  // only they set `story_signature`, `needs`, `outline` and `path`.
   std::string signature;
   // The violation and the last events of the shrunk scenario's run. Both are empty if that run
   // ended otherwise when it was made again.
@@ -64,6 +71,7 @@ struct ShrinkReport {
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
   std::string outline;                      // that of its FailureSite, with `needs`
   std::vector<std::string> path;            // that of its FailureSite
+  RunOutcome before;                        // of the scenario as it was given
 };
 
 // Runs the passes of the protocol's adapter (shrinker.h). At a limit, returns the best result so

@@ -5,44 +5,38 @@
 
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/failure_site.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
+#include "stampede/replay/shrink/explicit_steps.h"
 #include "stampede/replay/shrink/schedule_reducer.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 
-// A timed scenario leaves most of its run unsaid. So its actions count 1.5 times, and the shortest
-// equals a schedule of nine. Three replicas are worth four times the actions of five.
-std::uint64_t ReadingCost(const scenario::Scenario& scenario) {
-  const std::uint64_t replicas = scenario.replicas;
-  const std::uint64_t actions = CountActions(scenario) + scenario.byzantine.lies.size();
-  const std::uint64_t length =
-      scenario.manual_timers ? 2 * actions + 4 : std::max(3 * actions + 9, actions + 21);
-  return length * replicas * replicas * replicas;
-}
-
-absl::Status Shrinker::Begin(const Scenario& scenario) {
+absl::Status Shrinker::Begin(Scenario scenario) {
+  if (scenario.finding.has_value()) scenario.finding->stuck_after.reset();
   const auto first = RunInFull(scenario);
   if (!first.ok()) return first.status();
   if (!first->run.violation.has_value())
     return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
-  violation_ = *first->run.violation;
-  if (IsFatal(violation_.invariant) || violation_.invariant == kStormName) budget_.NoteDearRuns();
+  original_run_ = first->run;
+  if (IsFatal(violation().invariant) || violation().invariant == kStormName) budget_.NoteDearRuns();
   // Of the variants of a run that hangs, many hang, too.
   if (auto shorter = executor_.children();
-      shorter.has_value() && violation_.invariant == kHangName) {
+      shorter.has_value() && violation().invariant == kHangName) {
     shorter->step_timeout = std::min(shorter->step_timeout,
                                      std::max(plan_.min_step_timeout, shorter->step_timeout / 20));
     executor_ = RunExecutor(shorter);
   }
   // A variant may never end, and one that is much longer is not better to read.
   max_steps_ = 4 * first->run.steps + 10'000;
-  best_.scenario = best_timed_.scenario = original_ = WithAllAsSteps(scenario);
-  guard_.emplace(protocol_, original_, limits_.choices, executor_.in_process());
-  if (violation_.handler == "sync" && executor_.in_process() && !IsKnownByPlace(violation_))
-    input_before_sync_ = SiteOf(protocol_, original_).input;
+  original_ = WithAllAsSteps(scenario);
+  RunInspector inspect;
+  if (inspects_) inspect = [this](const auto& make_run) { return Inspect(make_run); };
+  guard_.emplace(protocol_, original_, limits_.choices, std::move(inspect));
+  best_ = best_timed_ = Measure({original_});
+  if (limits_.rules != nullptr) rules_ = limits_.rules(*this);
   return absl::OkStatus();
 }
 
@@ -66,7 +60,7 @@ void Shrinker::RunPasses(std::span<const ShrinkPass> passes) {
   for (const ShrinkPass& pass : passes) {
     if (budget_.IsStopped()) break;
     budget_.share = whole * pass.share;
-    if (pass.needs == ShrinkPass::kOutcomes || executor_.in_process()) pass.run(*this);
+    if (pass.needs == ShrinkPass::kOutcomes || inspects_) pass.run(*this);
   }
   budget_.share = whole;
 }
@@ -74,54 +68,87 @@ void Shrinker::RunPasses(std::span<const ShrinkPass> passes) {
 std::optional<Shrunk> Shrinker::ShrinkAnother(Scenario other, std::span<const ShrinkPass> passes) {
   other.title = original_.title;
   other.why = original_.why;
-  Shrinker shrinker(limits_, protocol_, plan_, budget_);
-  if (!shrinker.Begin(other).ok() || !IsAlike(shrinker.violation_)) return std::nullopt;
+  Shrinker shrinker(limits_, protocol_, plan_, budget_, inspects_);
+  if (!shrinker.Begin(std::move(other)).ok() || !IsAlike(shrinker.original_run_))
+    return std::nullopt;
   shrinker.RunPasses(passes);
-  return std::move(shrinker.best_);
+  return std::move(shrinker.best_.shrunk);
 }
 
 bool Shrinker::waits() const {
-  return violation_.invariant == kStormName || IsOfLiveness(violation_.invariant);
+  return violation().invariant == kStormName || IsOfLiveness(violation().invariant);
 }
 
 // --- Judging -------------------------------------------------------------------------------------
 
 bool Shrinker::IsAlike(const RunOutcome& run) const {
-  return run.violation.has_value() && IsAlike(*run.violation);
-}
-
-// A smaller run may fail in the handler itself, without waiting for its sync.
-bool Shrinker::IsAlike(Violation other) const {
-  if (!input_before_sync_.empty() && other.handler == input_before_sync_)
-    other.handler = violation_.handler;
-  return FailureOf(other) == FailureOf(violation_);
+  return run.violation.has_value() &&
+         rules_->IdentityOf(*run.violation) == rules_->IdentityOf(violation());
 }
 
 ScenarioResult Shrinker::Judge(const Scenario& variant) {
   if (!guard_->Admits(variant)) return {};
   ScenarioResult result = RunVariant(variant, max_steps_);
-  const std::optional<Violation>& violation = result.run.violation;
+  const std::optional<Violation>& its = result.run.violation;
   // With a short liveness bound, a storm shows as another violation.
-  if (!violation.has_value() || SignatureOf(*violation) != SignatureOf(violation_)) return result;
-  if (!IsAlike(result.run) || !guard_->KeepsPromise(variant)) return {};
-  if (!input_before_sync_.empty() && violation->handler != input_before_sync_ &&
-      SiteOf(protocol_, variant).input != input_before_sync_)
+  if (!its.has_value() || SignatureOf(*its) != SignatureOf(violation())) return result;
+  if (!IsAlike(result.run) || !guard_->KeepsPromise(variant) || !rules_->Admits(variant, *its))
     return {};
   return result;
 }
 
-void Shrinker::Offer(Shrunk candidate) {
-  const std::uint64_t cost = ReadingCost(candidate.scenario);
-  if (candidate.scenario.manual_timers == original_.manual_timers &&
-      cost <= ReadingCost(best_timed_.scenario))
+Shrinker::Measured Shrinker::Measure(Shrunk shrunk) {
+  const Scenario& scenario = shrunk.scenario;
+  const bool is_opaque = StepsAreOpaque(protocol_.vocabulary());
+  ReadingCost cost;
+  if (waits() || is_opaque) {
+    std::size_t operations = 0;
+    if (!is_opaque && ExamOf(scenario).timeouts > 0 && violation().invariant != kStormName)
+      Inspect([&] { operations = OperationsOfExam(protocol_, scenario).size(); });
+    cost = CostOfActions(scenario, operations);
+  } else {
+    cost =
+        CostOfSteps(scenario, scenario == original_ ? original_run_.steps
+                                                    : RunVariant(scenario, max_steps_).run.steps);
+  }
+  return {std::move(shrunk), cost};
+}
+
+bool Shrinker::Keep(Measured candidate) {
+  if (candidate.shrunk.scenario.manual_timers == original_.manual_timers &&
+      candidate.cost <= best_timed_.cost)
     best_timed_ = candidate;
-  if (cost <= ReadingCost(best_.scenario)) best_ = std::move(candidate);
+  const bool is_shorter = candidate.cost.lines < best_.cost.lines;
+  if (is_shorter) confirmations_ = 0;
+  if (candidate.cost <= best_.cost) best_ = std::move(candidate);
+  return is_shorter;
+}
+
+bool Shrinker::Offer(Shrunk candidate) {
+  return Keep(Measure(std::move(candidate)));
+}
+
+bool Shrinker::OfferOther(Shrunk other) {
+  if (!Fails(other.scenario) || !rules_->AdmitsOtherRun(other.scenario)) return false;
+  Measured measured = Measure(std::move(other));
+  if (measured.cost.lines == best_.cost.lines) ++confirmations_;
+  return Keep(std::move(measured));
+}
+
+void Shrinker::Improve(const Shrunk& from) {
+  const Scenario before = from.scenario;
+  const Measured reduced = Measure(Reduce(before));
+  for (Measured* kept : {&best_, &best_timed_}) {
+    if (kept->shrunk.scenario == before) *kept = reduced;
+  }
+  Keep(reduced);
 }
 
 bool Shrinker::Rewrite(Scenario variant) {
-  if (variant == best_.scenario || !Fails(variant)) return false;
-  best_.scenario = std::move(variant);
-  if (!best_.scenario.manual_timers) best_timed_ = best_;
+  if (variant == best().scenario || !Fails(variant)) return false;
+  const bool is_timed = !variant.manual_timers || best_timed().scenario == best().scenario;
+  best_ = Measure({std::move(variant), best().runs, best().finished});
+  if (is_timed) best_timed_ = best_;
   return true;
 }
 
@@ -132,25 +159,53 @@ bool Shrinker::TrySmallPlan(const Scenario& plan) {
   return is_small_plan_;
 }
 
+// --- Running -------------------------------------------------------------------------------------
+
 ScenarioResult Shrinker::RunVariant(const Scenario& variant, std::uint64_t max_steps) {
   RunOutputs outputs;
   outputs.until_step = max_steps;
   auto result = RunWith(executor_, variant, outputs).value_or(ScenarioResult());
-  if (!executor_.in_process()) budget_.NoteRunInChild(result.run);
   budget_.NoteScenario(variant, IsAlike(result.run));
   return result;
 }
 
-absl::StatusOr<ScenarioResult> Shrinker::RunInFull(const Scenario& variant) const {
-  return RunWith(RunExecutor(limits_.children), variant, {});
+absl::StatusOr<ScenarioResult> Shrinker::RunInFull(const Scenario& variant,
+                                                   const RunOutputs& outputs) {
+  return RunWith(RunExecutor(limits_.children), variant, outputs);
 }
 
 absl::StatusOr<ScenarioResult> Shrinker::RunWith(const RunExecutor& executor,
                                                  const Scenario& variant,
-                                                 const RunOutputs& outputs) const {
+                                                 const RunOutputs& outputs) {
   const auto run = [&] { return executor.RunScenario(protocol_, variant, outputs); };
-  if (!protocol_.shares_starts() || !executor.in_process()) return run();
-  return ReadResult<ScenarioResult>(KeepingStart(variant, [&] { return ResultText(run()); }));
+  if (executor.in_process()) {
+    if (!protocol_.shares_starts()) return run();
+    return ReadResult<ScenarioResult>(KeepingStart(variant, [&] { return ResultText(run()); }));
+  }
+  // A child that dies does not tell which steps were idle, nor the names of its nodes.
+  absl::StatusOr<ScenarioResult> result = ScenarioResult();
+  if (inspects_ && !RunsAreSlow(protocol_.vocabulary())) {
+    Inspect([&] { result = protocol_.RunScenario(variant, false, outputs); });
+  } else if (result = run(); result.ok()) {
+    budget_.NoteRunInChild(result->run);
+  }
+  return result;
+}
+
+bool Shrinker::Inspect(const std::function<void()>& make_run) {
+  if (!inspects_) return false;
+  const std::optional<Death> death = executor_.CallHere(make_run);
+  if (!executor_.in_process())
+    budget_.NoteRunInChild(death.has_value() ? death->AsOutcome() : RunOutcome());
+  return !death.has_value();
+}
+
+scenario::Scenario Shrinker::Derived(
+    const Scenario& from,
+    const std::function<Scenario(const ProtocolDriver&, const Scenario&)>& derive) {
+  Scenario derived = from;
+  Inspect([&] { derived = derive(protocol_, from); });
+  return derived;
 }
 
 std::string Shrinker::KeepingStart(const Scenario& variant,
@@ -166,13 +221,13 @@ std::optional<scenario::Scenario> Shrinker::Impatient(const Scenario& from) {
   if (!waits() || budget_.IsStopped()) return std::nullopt;
   Scenario quick = from;
   quick.liveness_bound = Duration(from.liveness_bound.microseconds() / plan_.liveness_divisor);
-  const auto violation = Judge(quick).run.violation;
-  if (!violation.has_value() || !IsOfLiveness(violation->invariant)) return std::nullopt;
+  const auto its = Judge(quick).run.violation;
+  if (!its.has_value() || !IsOfLiveness(its->invariant)) return std::nullopt;
   return quick;
 }
 
 scenario::Scenario Shrinker::Patient(Scenario variant) const {
-  variant.expect.violation = violation_.invariant;
+  variant.expect.violation = violation().invariant;
   variant.liveness_bound = original_.liveness_bound;
   return variant;
 }
@@ -183,7 +238,7 @@ std::optional<Shrunk> Shrinker::ReduceStorm(const Scenario& from) {
     if (!guard_->Admits(variant)) return ScenarioResult();
     ScenarioResult result = RunVariant(variant, enough);
     if (result.run.steps < enough || !guard_->KeepsPromise(variant)) return ScenarioResult();
-    result.run.violation = violation_;
+    result.run.violation = violation();
     result.run.end = Time() + (result.run.end - Time()) * 2;  // the next variant may be slower
     return result;
   });
@@ -197,37 +252,50 @@ std::optional<Shrunk> Shrinker::ReduceStorm(const Scenario& from) {
 }
 
 Shrunk Shrinker::Reduce(const Scenario& from) {
-  if (violation_.invariant == kStormName && budget_.IsOver()) return {from};
+  if (violation().invariant == kStormName && budget_.IsOver()) return {from};
   const Judgement judge = [this](const Scenario& variant) { return Judge(variant); };
   if (const auto quick = Impatient(from)) {
     Shrunk shrunk = ReduceWith(*quick, judge);
     shrunk.scenario = Patient(std::move(shrunk.scenario));
     if (Fails(shrunk.scenario)) return shrunk;
   }
-  if (violation_.invariant == kStormName) {
+  if (violation().invariant == kStormName) {
     if (auto shrunk = ReduceStorm(from)) return *std::move(shrunk);
   }
   return ReduceWith(from, judge);
 }
 
 Shrunk Shrinker::ReduceWith(const Scenario& from, const Judgement& judge) {
+  bool has_stalled = false;
   ShrinkOptions options;
-  options.stop = [this] { return budget_.IsOver(); };
+  options.stop = [&] { return budget_.IsOver() || (has_stalled = budget_.IsStalled()); };
   options.coarse = plan_.coarse;
-  return Shrink(from, judge, options);
+  const auto judge_with_progress = [&](const Scenario& variant) {
+    ScenarioResult result = judge(variant);
+    if (IsAlike(result.run)) budget_.NoteProgress();
+    return result;
+  };
+  budget_.NoteProgress();
+  Shrunk shrunk = Shrink(from, judge_with_progress, options);
+  shrunk.finished |= has_stalled;
+  return shrunk;
 }
 
-std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from) {
+std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_thorough) {
   if (budget_.IsOver() || !guard_->AdmitsScheduleOf(from)) return std::nullopt;
   const std::optional<Scenario> quick = Impatient(from);
-  if (violation_.invariant == kStormName && !quick.has_value()) return std::nullopt;  // endless
-  auto schedule = GuardedSchedule(protocol_, quick.value_or(from), *guard_, [this] {
+  if (violation().invariant == kStormName && !quick.has_value()) return std::nullopt;  // endless
+  ScheduleOptions options;
+  options.identity = [this](const Violation& its) { return rules_->IdentityOf(its); };
+  options.stop = [this] {
     ++budget_.runs;
     return budget_.IsOver();
-  });
+  };
+  options.is_thorough = is_thorough;
+  auto schedule = GuardedSchedule(protocol_, quick.value_or(from), *guard_, options);
   if (schedule.has_value() && quick.has_value()) schedule = Patient(*schedule);
   if (!schedule.has_value() || !Fails(*schedule)) return std::nullopt;
-  return Reduce(*schedule);
+  return is_thorough || waits() ? Reduce(*schedule) : Shrunk{*std::move(schedule)};
 }
 
 }  // namespace stampede::internal

@@ -7,10 +7,12 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "stampede/hunt/findings/reading_cost.h"
 #include "stampede/hunt/findings/shrink_budget.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/process/run_executor.h"
@@ -22,7 +24,7 @@ class Shrinker;
 struct ShrinkPass {
   enum Needs : std::uint8_t {
     kOutcomes,
-    kThisProcess,  // it looks into runs, so it is skipped if one of them may end its process
+    kInspection,  // it looks into runs, so it is skipped where Shrinker::Inspect() cannot work
   };
   void (*run)(Shrinker& shrinker);
   Needs needs;
@@ -32,45 +34,63 @@ struct ShrinkPass {
 // How an adapter's findings are shrunk: see ProtocolDriver::shrink_plan().
 struct ShrinkPlan {
   std::span<const ShrinkPass> passes;
-  std::uint64_t events;                 // the default limit
-  std::uint64_t events_of_start = 100;  // what the start of a run costs
+  std::uint64_t events;                   // the default limit
+  std::uint64_t events_of_start = 100;    // what the start of a run costs
+  std::uint64_t events_of_child = 1'000;  // what a process for one run costs besides
   // Variants wait for only this fraction of the liveness bound.
   std::int64_t liveness_divisor = 15;
   std::chrono::milliseconds min_step_timeout{100};  // for the variants of a hang
   std::optional<Duration> coarse = {};              // see ShrinkOptions
 };
 
-// These two are in shrink_passes.cc.
+// These are in shrink_passes.cc.
 ShrinkPlan ShrinkPlanOf(const ProtocolDriver& protocol);
 void ReplaceDropsWithCuts(Shrinker& shrinker);
+void ReplaceEndsWithDurations(Shrinker& shrinker);
+void TakeOutExam(Shrinker& shrinker);
+void RestoreExam(Shrinker& shrinker);
 
-// Lower is easier to read. It counts replicas and actions.
-std::uint64_t ReadingCost(const scenario::Scenario& scenario);
+// Which runs are the same failure: here, all with the same invariant and kind. ShrinkLimits::rules
+// may supply stricter ones.
+class ShrinkRules {
+ public:
+  virtual ~ShrinkRules() = default;
+  virtual std::string IdentityOf(const Violation& violation) const {
+    return SignatureOf(violation);
+  }
+  // REQUIRES for both: the scenario fails with the identity of the original.
+  virtual bool Admits(const scenario::Scenario& /*variant*/, const Violation&) { return true; }
+  virtual bool AdmitsOtherRun(const scenario::Scenario& /*reduced*/) { return true; }
+  // Fills in what the rules know about the result.
+  virtual void Identify(ShrinkReport&) {}
+};
 
 // Shrinks one run.
 class Shrinker {
  public:
   using Scenario = scenario::Scenario;
 
+  // Only with `inspects` does it make runs in this process although ShrinkLimits::children is set.
   // REQUIRES: the arguments outlive this.
   Shrinker(const ShrinkLimits& limits, const ProtocolDriver& protocol, const ShrinkPlan& plan,
-           ShrinkBudget& budget)
+           ShrinkBudget& budget, bool inspects = false)
       : limits_(limits),
         protocol_(protocol),
         plan_(plan),
         budget_(budget),
-        executor_(limits.children) {}
+        executor_(limits.children),
+        inspects_(inspects || executor_.in_process()) {}
   Shrinker(const Shrinker&) = delete;
 
   // Runs the scenario. Fails if it violates nothing.
-  absl::Status Begin(const Scenario& scenario);
+  absl::Status Begin(Scenario scenario);
   void RunPasses(std::span<const ShrinkPass> passes);
   // Shrinks another run within the share of the current pass, under a guard of its own. Returns
   // nothing if it is not the same failure.
   std::optional<Shrunk> ShrinkAnother(Scenario other, std::span<const ShrinkPass> passes);
 
-  // The judge. Its result is empty if the variant cannot run, if the guard refuses it, or if it has
-  // the same violation in another handler.
+  // The judge. Its result is empty if the variant cannot run, or if the guard or the rules refuse
+  // it.
   ScenarioResult Judge(const Scenario& variant);
   bool Fails(const Scenario& variant) { return IsAlike(Judge(variant).run); }
   bool FailsUnguarded(const Scenario& variant) {
@@ -78,63 +98,88 @@ class Shrinker {
   }
   bool IsAlike(const RunOutcome& run) const;
 
-  // Keeps the candidate if it costs no more than the best. REQUIRES: it Fails().
-  void Offer(Shrunk candidate);
+  // Keeps the candidate if it costs no more than the best, and returns whether it has fewer lines.
+  // REQUIRES: it Fails().
+  bool Offer(Shrunk candidate);
+  // The same for the result of ShrinkAnother().
+  bool OfferOther(Shrunk other);
+  // Reduces best() or best_timed(). The result replaces it even if its run is longer: a needless
+  // fault often saves steps, and misleads the reader.
+  void Improve(const Shrunk& from);
   // Makes another form of the best scenario the best, whatever it costs, if it Fails().
   bool Rewrite(Scenario variant);
   // Continues with a new run that has other faults, if it fails alike. It may show another bug.
   bool TrySmallPlan(const Scenario& plan);
 
-  // Removes and weakens steps. REQUIRES for both: `from` Fails().
-  Shrunk Reduce(const Scenario& from);
-  // As a reduced exact schedule, if one fails.
-  std::optional<Shrunk> ReduceAsSchedule(const Scenario& from);
+  // As a reduced exact schedule, if one fails. Unless `is_thorough`, it is only reduced roughly, in
+  // a fraction of the runs, and is not `finished`. REQUIRES: `from` Fails().
+  std::optional<Shrunk> ReduceAsSchedule(const Scenario& from, bool is_thorough);
 
+  // See RunInspector.
+  bool Inspect(const std::function<void()>& make_run);
+  // What `derive`, which makes one run of the scenario, returns for it. If that run cannot be
+  // inspected, the scenario itself.
+  Scenario Derived(const Scenario& from,
+                   const std::function<Scenario(const ProtocolDriver&, const Scenario&)>& derive);
   // Calls `call`, which makes one run of `variant`, so that a shared start is kept.
   std::string KeepingStart(const Scenario& variant, const std::function<std::string()>& call) const;
   // With the full step timeout, and without a limit of steps.
-  absl::StatusOr<ScenarioResult> RunInFull(const Scenario& variant) const;
+  absl::StatusOr<ScenarioResult> RunInFull(const Scenario& variant, const RunOutputs& outputs = {});
 
-  const Scenario& original() const { return original_; }     // with all its faults as steps
-  const Violation& violation() const { return violation_; }  // of the original
-  const Shrunk& best() const { return best_; }
-  const Shrunk& best_timed() const { return best_timed_; }  // no schedule, unless the original is
+  const Scenario& original() const { return original_; }  // with all its faults as steps
+  const RunOutcome& original_run() const { return original_run_; }
+  const Violation& violation() const { return *original_run_.violation; }
+  const Shrunk& best() const { return best_.shrunk; }
+  const ReadingCost& cost() const { return best_.cost; }
+  // No schedule, unless the original is.
+  const Shrunk& best_timed() const { return best_timed_.shrunk; }
+  // How many other runs have shrunk to just as many lines as the best.
+  int confirmations() const { return confirmations_; }
   bool is_small_plan() const { return is_small_plan_; }
   bool waits() const;  // the violation is that something never happens, or never ends
   // A storm is reported after some 300,000 steps, so the budget would allow only 50 such runs.
-  std::uint64_t StepsOfLikelyStorm() const { return violation_.step / 48; }
+  std::uint64_t StepsOfLikelyStorm() const { return violation().step / 48; }
   const ShrinkGuard& guard() const { return *guard_; }
+  ShrinkRules& rules() { return *rules_; }
   const ShrinkLimits& limits() const { return limits_; }
   const ProtocolDriver& protocol() const { return protocol_; }
   ShrinkBudget& budget() { return budget_; }
 
  private:
   using Judgement = std::function<ScenarioResult(const Scenario&)>;
+  struct Measured {
+    Shrunk shrunk;
+    ReadingCost cost;
+  };
 
-  bool IsAlike(Violation other) const;
+  Measured Measure(Shrunk shrunk);
+  bool Keep(Measured candidate);
   Scenario WithAllAsSteps(const Scenario& scenario);
   std::optional<Scenario> Impatient(const Scenario& from);
   Scenario Patient(Scenario variant) const;
+  // Removes and weakens steps. REQUIRES: `from` Fails().
+  Shrunk Reduce(const Scenario& from);
   std::optional<Shrunk> ReduceStorm(const Scenario& from);
   Shrunk ReduceWith(const Scenario& from, const Judgement& judge);
   ScenarioResult RunVariant(const Scenario& variant, std::uint64_t max_steps);
   absl::StatusOr<ScenarioResult> RunWith(const RunExecutor& executor, const Scenario& variant,
-                                         const RunOutputs& outputs) const;
+                                         const RunOutputs& outputs);
 
   const ShrinkLimits& limits_;
   const ProtocolDriver& protocol_;
   const ShrinkPlan& plan_;
   ShrinkBudget& budget_;
   RunExecutor executor_;
+  const bool inspects_;
 
   Scenario original_;
-  Violation violation_;
-  // The end of a sync reveals the bugs of all handlers, so the one that asked for it must stay.
-  std::string input_before_sync_;
+  RunOutcome original_run_;
+  std::unique_ptr<ShrinkRules> rules_ = std::make_unique<ShrinkRules>();
   std::optional<ShrinkGuard> guard_;
   std::uint64_t max_steps_ = 0;
-  Shrunk best_;
-  Shrunk best_timed_;
+  Measured best_;
+  Measured best_timed_;
+  int confirmations_ = 0;
   bool is_small_plan_ = false;
 };
 

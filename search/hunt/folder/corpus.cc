@@ -9,16 +9,12 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/findings/other_causes.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
-#include "stampede/replay/shrink/aimed_plans.h"
-#include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/replay/shrink/shrink.h"
-#include "stampede/scenarios/internal/earlier_wording.h"
 
 namespace stampede {
 namespace {
@@ -77,31 +73,12 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   return verdict;
 }
 
-// Signatures change with releases, and with the marks in the code. `violation` is that of the run
-// of `failing`. If that fails in another handler than the entry did, it may be another bug.
-void AddCurrentSignatures(const ProtocolDriver& protocol, const scenario::Scenario& failing,
-                          const Violation& violation, CorpusEntry& entry) {
-  if (IsKnownByPlace(violation)) return;
-  const internal::FailureSite site = internal::SiteKeepingStart(protocol, failing);
-  if (site.head.empty() || !entry.signature.starts_with(site.head)) return;
-  const auto fails = [&](const scenario::Scenario& other) {
-    return SignatureOf(violation) == internal::CallKeepingStart(protocol, other, [&] {
-             const RunOutcome run =
-                 protocol.RunScenario(other, false, {}).value_or(ScenarioResult()).run;
-             return run.violation.has_value() ? SignatureOf(*run.violation) : "";
-           });
-  };
-  const std::vector<std::string> needs = internal::NeededCauses(failing, protocol, fails);
-  entry.path = site.path;
-  for (const std::string& one : {site.signature, site.outline})
-    entry.signatures.push_back(internal::SignatureWithCauses(one, needs));
-}
-
 // Sets `violation` for any invariant. There is no short hunt, which could find another bug.
 absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
                                              const ProtocolDriver& protocol,
                                              const scenario::Scenario& scenario,
-                                             const ChildLimits& limits, bool searches) {
+                                             const ChildLimits& limits, bool searches,
+                                             EntryUpdate update) {
   using Depth = internal::SearchChoice::Depth;
   CorpusVerdict verdict;
   verdict.entry = entry;
@@ -116,8 +93,9 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     if (!result.ok()) return result.status();
     if (const auto& violation = result->run.violation) {
       verdict.violation = violation->invariant;
-      AddCurrentSignatures(protocol, rechecked.failing.value_or(scenario), *violation,
-                           verdict.entry);
+      verdict.failing_run = rechecked.failing_run;
+      if (update != nullptr)
+        update(protocol, rechecked.failing.value_or(scenario), *violation, verdict.entry);
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
@@ -155,36 +133,6 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
     }
   }
   return entries;
-}
-
-bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
-  const Violation& violation = *report.outcome.violation;
-  // Without its causes, a finding looks like any other bug that breaks this invariant.
-  if (entry.tells_causes && !report.needs.has_value() && !IsKnownByPlace(violation)) return false;
-  if (!entry.signatures.empty() && report.needs.has_value()) {
-    const std::string own = internal::SignatureWithCauses(report.story_signature, *report.needs);
-    return !internal::AreFarApart(entry.path, report.path) &&
-           std::ranges::any_of(entry.signatures, [&](const std::string& one) {
-             return !one.empty() &&
-                    (one == own || one == report.signature || one == report.outline);
-           });
-  }
-  if (entry.signature == report.signature) return true;
-  if (entry.invariant != violation.invariant) return false;
-  const auto without_lines = [](std::string text) {
-    std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
-    return text;
-  };
-  if (IsKnownByPlace(violation) &&
-      without_lines(entry.signature) == without_lines(report.signature))
-    return true;
-  const auto of_summary = [&](const std::string& summary) {
-    return without_lines(SignatureOf({violation.invariant, summary, {}, 0, {}, {}}));
-  };
-  return !entry.tells_causes &&
-         (entry.signature == report.story_signature ||
-          of_summary(entry.summary) == of_summary(violation.summary) ||
-          of_summary(entry.summary) == of_summary(internal::SummaryBeforeKinds(violation)));
 }
 
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
@@ -231,7 +179,8 @@ absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entr
 }
 
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const ProtocolDriver& protocol, const ChildLimits& limits, bool searches) {
+                       const ProtocolDriver& protocol, const ChildLimits& limits, bool searches,
+                       EntryUpdate update) {
   CorpusVerdict verdict;
   verdict.entry = entry;
   const std::string folder = FolderOf(corpus, entry);
@@ -249,9 +198,9 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
     verdict.entry.invariant = scenario->finding->violation;
     verdict.entry.signature.replace(0, entry.invariant.size(), verdict.entry.invariant);
   }
-  const auto result = scenario.ok()
-                          ? RecheckInChild(verdict.entry, protocol, *scenario, limits, searches)
-                          : scenario.status();
+  const auto result =
+      scenario.ok() ? RecheckInChild(verdict.entry, protocol, *scenario, limits, searches, update)
+                    : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
@@ -270,6 +219,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   const auto called = CallInChild(
       [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace)); }, options);
   if (!called.ok()) return verdict;
+  verdict.is_of_trace = true;
   if (called->death.has_value()) {
     judge(called->death->AsViolation().invariant);
     return verdict;
@@ -281,6 +231,14 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   verdict.decisions = replayed->decisions;
   judge(replayed->violation);
   return verdict;
+}
+
+std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
+                                                 const CorpusVerdict& verdict) {
+  const std::string folder = FolderOf(corpus, verdict.entry) + "/";
+  if (verdict.is_of_trace) return {folder + kTraceFile, "--tolerant"};
+  return {folder + kScenarioFile,
+          verdict.failing_run.empty() ? "" : "--search " + verdict.failing_run};
 }
 
 std::string ShowVerdict(const CorpusVerdict& verdict) {
@@ -323,7 +281,8 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     const auto report = ShrinkWithin(own, protocol, *scenario);
     if (!report.ok()) return report.status();
     CorpusEntry shorter = entry;
-    if (!report->signature.empty()) shorter.signature = report->signature;
+    if (shrink.rules != nullptr && !report->signature.empty())
+      shorter.signature = report->signature;
     if (shorter.signature != entry.signature) shorter.id = GroupId(shorter.signature);
     shorter.actions = CountActions(report->test.value_or(report->shrunk.scenario));
     for (const std::string& one : {report->signature, report->outline}) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -44,10 +45,6 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
                                                     const std::string& protocol = "");
 std::string FolderOf(const std::string& corpus, const CorpusEntry& entry);
 
-// Whether the entry is of the report's kind. Their ids differ if it is the second of its kind,
-// an earlier version made it, or the line of its place has moved.
-bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report);
-
 // Adds the report unless the corpus has an equally short or shorter one under `entry.id`, which by
 // default is its group's. Returns whether it was added. The entry appears atomically, so several
 // hunts may add at once.
@@ -58,25 +55,34 @@ absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entr
 // The result of running an entry with this build.
 struct CorpusVerdict {
   CorpusEntry entry;
-  bool fails = false;           // the entry's invariant is violated again
-  std::string violation;        // another invariant that is violated instead; empty: none
-  std::string error;            // why the entry could not be run
-  std::uint64_t idle = 0;       // actions of the scenario that never took effect
-  std::uint64_t skipped = 0;    // decisions of the trace that no longer applied
-  std::uint64_t decisions = 0;  // all decisions of the trace
-  std::string stale = {};       // why its scenario no longer fits the code; empty if it fits
-  STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale)
+  bool fails = false;            // the entry's invariant is violated again
+  std::string violation;         // another invariant that is violated instead; empty: none
+  std::string error;             // why the entry could not be run
+  std::uint64_t idle = 0;        // actions of the scenario that never took effect
+  std::uint64_t skipped = 0;     // decisions of the trace that no longer applied
+  std::uint64_t decisions = 0;   // all decisions of the trace
+  std::string stale = {};        // why its scenario no longer fits the code; empty if it fits
+  std::string failing_run = {};  // of the search, if only that fails: see Rechecked
+  bool is_of_trace = false;      // the scenario has not failed, so the trace was replayed
+  STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale,
+                  failing_run, is_of_trace)
 };
+// Updates an entry from the run in which it still fails. It is called in a child.
+using EntryUpdate = void (*)(const ProtocolDriver&, const scenario::Scenario& failing,
+                             const Violation&, CorpusEntry&);
 // Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children.
 // With `searches`, also searches near the scenario, as `run --search near` does.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits,
-                       bool searches = false);
+                       bool searches = false, EntryUpdate update = nullptr);
+// The file and, unless empty, the option with which `replay` shows the violation of the verdict.
+std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
+                                                 const CorpusVerdict& verdict);
 // The verdict as one human-readable line.
 std::string ShowVerdict(const CorpusVerdict& verdict);
 
-// Shrinks the entry's scenario further in a child. Returns the updated entry, which may now belong
-// to another group.
+// Shrinks the entry's scenario further in a child. Returns the updated entry, which by
+// `shrink.rules` may now belong to another group.
 absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const CorpusEntry& entry,
                                           const ProtocolDriver& protocol,
                                           const ShrinkLimits& shrink, const ChildLimits& limits);

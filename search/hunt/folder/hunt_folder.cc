@@ -191,18 +191,10 @@ void HuntFolder::ClearDrafts() const {
   }
 }
 
-absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const std::string& kind,
-                                                    const std::string& replay_command) {
-  const Violation& violation = *report.outcome.violation;
-  RecordedGroup group;
-  group.id = GroupId(report.signature);
-  group.signature = report.signature;
-  group.provisional = report.provisional;
-  group.invariant = violation.invariant;
-  group.summary = violation.summary;
-  group.run = report.run.value_or(0);
-  group.run_seed = report.outcome.seed;
-  group.actions = report.size();
+absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(
+    FindingReport& report, const std::string& kind, const std::string& replay_command,
+    const std::function<void(FindingReport&)>& add_commands) {
+  RecordedGroup group = Record(report);
   group.replay_command = replay_command;
   group.kinds = {kind};
   // A provisional report is made again when the hunt resumes.
@@ -230,6 +222,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(FindingReport& report, const
   for (std::string* file : {&report.trace_file, &report.scenario_file, &report.page_file}) {
     if (!file->empty()) *file = place + "/" + fs::path(*file).filename().string();
   }
+  if (add_commands) add_commands(report);
   if (group.run != report.run.value_or(0)) {  // the existing report is shorter and stays
     std::error_code error;
     fs::remove_all(draft, error);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -55,9 +56,11 @@ class HuntFolder {
   std::string DraftOf(std::uint64_t run) const;
   // Moves the report's files to its group's folder, unless the group has a shorter report, and
   // updates the paths in `report`. `kind` is the signature of the violation. `replay_command`
-  // replays the run and must not depend on the program's path.
-  absl::StatusOr<RecordedGroup> KeepStory(FindingReport& report, const std::string& kind,
-                                          const std::string& replay_command);
+  // replays the run and must not depend on the program's path. See FindingReportOptions for
+  // `add_commands`.
+  absl::StatusOr<RecordedGroup> KeepStory(
+      FindingReport& report, const std::string& kind, const std::string& replay_command,
+      const std::function<void(FindingReport&)>& add_commands = nullptr);
   // Stores which group each run is in, for a hunt in which signatures do not say so.
   absl::Status KeepMembers(const std::map<std::uint64_t, std::string>& group_of_run);
   // Removes leftover drafts. Restores a group whose replacement was interrupted.

@@ -80,22 +80,14 @@ std::string TextOf(const MergedGroup& group, const std::string& name) {
 Json GroupOf(const MergedGroup& each, const std::string& page_folder) {
   const RecordedGroup& group = each.group;
   const std::string story(kStoryName);
-  Json steps = Json::array();
-  std::string summary = group.summary;
-  if (const auto report = ParseJson(TextOf(each, kReportFile));
-      report.ok() && report->contains("scenario_steps")) {
-    steps = (*report)["scenario_steps"];
-    // The picture is that of the shrunk run, whose nodes may be others.
-    if (Violation shrunk; FromJson(report->value("scenario_violation", Json()), shrunk).ok())
-      summary = shrunk.summary;
-  }
+  const FindingReport report = each.report.value_or(FindingReport());
   return {{"id", group.id},
           {"invariant", group.invariant},
-          {"summary", summary},
+          {"summary", group.summary},
           {"count", each.count},
           {"firstRun", group.run},
-          {"replay", group.replay_command},
-          {"steps", std::move(steps)},
+          {"replay", report.shrunk_command.empty() ? group.replay_command : report.shrunk_command},
+          {"steps", report.scenario_steps},
           {"report",
            each.folder.empty() ? "" : AddressOf(each.folder + "/" + story + ".html", page_folder)},
           {"picture", TextOf(each, story + ".svg")},

@@ -29,9 +29,19 @@ void HuntRecorder::SetConditions(HuntConditions conditions) {
   if (state_.ended && folder_ != nullptr) Note(folder_->Update(state_));
 }
 
-void HuntRecorder::OnFinding(const Finding& finding) {
+void HuntRecorder::AddShrinking(std::chrono::duration<double> real_time,
+                                std::chrono::duration<double> core_time) {
+  state_.seconds += real_time.count();
+  state_.shrink_seconds += real_time.count();
+  state_.core_seconds += core_time.count();
+  if (folder_ != nullptr) Note(folder_->Update(state_));
+}
+
+void HuntRecorder::OnFinding(const Finding& finding, std::string role) {
   if (folder_ == nullptr) return;
-  Note(folder_->Add(Record(finding, replay_command_(finding.outcome.seed))));
+  RecordedFinding recorded = Record(finding, replay_command_(finding.outcome.seed));
+  recorded.role = std::move(role);
+  Note(folder_->Add(recorded));
 }
 
 void HuntRecorder::OnNondeterminism(const Nondeterminism& found) {
@@ -56,6 +66,7 @@ HuntState HuntRecorder::StateAt(const RunTotals& totals, const RunRanges& made,
   state.seconds = before_.seconds +
                   std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
   state.core_seconds = before_.core_seconds + core_time.count();
+  state.shrink_seconds = before_.shrink_seconds;
   state.made = before_.made;
   state.made.Add(made);
   state.counts = CountsOf(all, protocol_);

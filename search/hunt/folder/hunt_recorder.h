@@ -35,13 +35,18 @@ class HuntRecorder {
   // After End(), this writes the last line of progress again.
   void SetConditions(HuntConditions conditions);
 
-  void OnFinding(const Finding& finding);
+  // `role` is the finding's RoleOfFailure().
+  void OnFinding(const Finding& finding, std::string role = "");
   void OnNondeterminism(const Nondeterminism& found);
   void OnProgress(const HuntProgress& now);
 
   // Call when the hunt has ended. Adds the results from before a resume to `result`, as if the hunt
   // had never stopped. Writes the last line of progress.
   void End(const HuntPlan& plan, HuntResult& result);
+
+  // Adds the time of reporting and shrinking to the totals. REQUIRES: End() was called.
+  void AddShrinking(std::chrono::duration<double> real_time,
+                    std::chrono::duration<double> core_time);
 
   // After End(): the state of the whole hunt, across resumes.
   const HuntState& state() const { return state_; }

@@ -9,6 +9,7 @@
 #include <set>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/hash.h"
@@ -218,19 +219,6 @@ void RenewSignatures(HuntFolderContents& contents) {
   }
 }
 
-absl::StatusOr<FindingReport> ReadReportFile(const std::string& file) {
-  auto report = internal::ReadValueFile<FindingReport>(file);
-  if (!report.ok()) return report;
-  if (!report->outcome.violation.has_value()) {
-    return absl::InvalidArgumentError(file + ": a report without a violation");
-  }
-  // Look for the files in the report's folder, whatever paths the report gives.
-  for (std::string* beside : {&report->trace_file, &report->scenario_file, &report->page_file}) {
-    if (!beside->empty()) *beside = fs::path(file).replace_filename(fs::path(*beside).filename());
-  }
-  return report;
-}
-
 // Adds the damage that a merge recorded about its input folders.
 void ReadMergedDamage(const std::string& file, std::vector<std::string>& damage) {
   const auto json = internal::ReadJsonFile(file);
@@ -271,11 +259,39 @@ RecordedFinding Record(const Nondeterminism& found, std::string replay_command) 
           found};
 }
 
+RecordedGroup Record(const FindingReport& report) {
+  RecordedGroup group;
+  group.id = GroupId(report.signature);
+  group.signature = report.signature;
+  group.provisional = report.provisional;
+  group.invariant = report.outcome.violation->invariant;
+  group.summary = report.shown_violation().summary;
+  group.run = report.run.value_or(0);
+  group.run_seed = report.outcome.seed;
+  group.actions = report.size();
+  if (report.scenario_violation.has_value()) group.steps = report.scenario_violation->step;
+  return group;
+}
+
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b) {
+  // A report that was not shrunk is the longest, and one of an earlier release comes next.
   const auto key = [](const RecordedGroup& each) {
-    return std::pair(each.actions == 0 ? ~std::uint64_t{0} : each.actions, each.run);
+    return std::tuple(each.actions == 0, each.steps == 0, each.steps, each.actions, each.run);
   };
   return key(a) < key(b);
+}
+
+absl::StatusOr<FindingReport> ReadReportFile(const std::string& file) {
+  auto report = internal::ReadValueFile<FindingReport>(file);
+  if (!report.ok()) return report;
+  if (!report->outcome.violation.has_value()) {
+    return absl::InvalidArgumentError(file + ": a report without a violation");
+  }
+  // Look for the files in the report's folder, whatever paths the report gives.
+  for (std::string* beside : {&report->trace_file, &report->scenario_file, &report->page_file}) {
+    if (!beside->empty()) *beside = fs::path(file).replace_filename(fs::path(*beside).filename());
+  }
+  return report;
 }
 
 bool HoldsHunt(const std::string& path) {

@@ -30,8 +30,9 @@ struct RecordedFinding {
   std::string replay_command;
   std::optional<RunOutcome> outcome;
   std::optional<Nondeterminism> nondeterminism;
+  std::string role = {};  // see RoleOfFailure()
   STAMPEDE_FIELDS(RecordedFinding, run, run_seed, invariant, signature, summary, replay_command,
-                  outcome, nondeterminism)
+                  outcome, nondeterminism, role)
 };
 RecordedFinding Record(const Finding& finding, std::string replay_command);
 RecordedFinding Record(const Nondeterminism& found, std::string replay_command);
@@ -51,9 +52,12 @@ struct RecordedGroup {
   std::vector<std::string> kinds;        // the signatures of its violations
   std::vector<std::uint64_t> runs_told;  // the group's runs whose reports were completed
   std::vector<std::uint64_t> runs;       // all its runs; empty if `kinds` says which they are
+  std::uint64_t steps = 0;               // of the shrunk run; 0: not known
   STAMPEDE_FIELDS(RecordedGroup, id, signature, provisional, invariant, summary, run, run_seed,
-                  actions, replay_command, kinds, runs_told, runs)
+                  actions, replay_command, kinds, runs_told, runs, steps)
 };
+// The group that has only this report. It lacks `replay_command`, `kinds` and the lists of runs.
+RecordedGroup Record(const FindingReport& report);
 
 // Whether a's report is preferred: it is shorter, or equally short with a lower run number.
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b);
@@ -99,6 +103,9 @@ std::string HuntId(const HuntDescription& hunt, bool merged);
 
 // The non-empty lines of `text` that end in a newline.
 std::vector<std::string_view> WholeLines(std::string_view text);
+
+// Reads a group's report.json. The report's files are taken to be beside it.
+absl::StatusOr<FindingReport> ReadReportFile(const std::string& file);
 
 // Reads a hunt's folder, skipping a last line that a kill cut off. Fails if the folder holds no
 // hunt, has a later format version, or contains links. Reads reports only if `with_stories`.

@@ -68,6 +68,7 @@ void ForEachField(State& state, const F& f) {
   f("time", state.time);
   f("seconds", state.seconds);
   f("core_seconds", state.core_seconds);
+  f("shrink_seconds", state.shrink_seconds);
   f("runs", state.counts.runs);
   f("findings", state.findings);
   f("hunt", state.hunt);

@@ -104,6 +104,7 @@ struct HuntState {
   std::vector<std::string> disabled;              // the invariants that the runs do not check
   bool ended = false;                             // the hunt finished or was interrupted
   std::optional<HuntConditions> conditions = {};  // earlier versions stored none
+  double shrink_seconds = 0;  // the part of `seconds` after the runs, in which findings were shrunk
 };
 nlohmann::ordered_json StateToJson(const HuntState& state);
 absl::StatusOr<HuntState> StateFromJson(const nlohmann::ordered_json& json);

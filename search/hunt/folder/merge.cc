@@ -204,6 +204,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
       if (std::find(to->begin(), to->end(), name) == to->end()) to->push_back(name);
     }
   }
+  if (state.seconds > sum.seconds) sum.shrink_seconds = state.shrink_seconds;
   sum.seconds = std::max(sum.seconds, state.seconds);
   sum.core_seconds += state.core_seconds;
   sum.repeated_runs += state.repeated_runs;
@@ -278,6 +279,14 @@ MergedHunt HuntMerger::Finish() {
     // A group that was made during the hunt may have turned out to be part of another.
     if (group.count > 0 || !group_of_run_.contains(group.group.run))
       merged_.groups.push_back(std::move(group));
+  }
+  for (MergedGroup& each : merged_.groups) {
+    if (each.folder.empty()) continue;
+    auto report = ReadReportFile(each.folder + "/" + kReportFile);
+    if (!report.ok()) continue;
+    // Earlier releases stored the summary of the origin, whose nodes may be others.
+    each.group.summary = report->shown_violation().summary;
+    each.report = *std::move(report);
   }
   std::sort(merged_.groups.begin(), merged_.groups.end(),
             [](const MergedGroup& a, const MergedGroup& b) { return a.group.run < b.group.run; });

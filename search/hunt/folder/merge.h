@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +22,7 @@ struct MergedGroup {
   std::string folder;       // the folder of that report; empty if there is none yet
   std::uint64_t count = 0;  // the number of findings
   bool is_allowed = false;  // --allow-known has accepted all of them
+  std::optional<FindingReport> report = {};  // if it can be read
 };
 
 struct MergedHunt {

@@ -22,7 +22,8 @@ std::vector<JunitCase> CasesOf(const EndedHunt& hunt) {
     JunitCase test{group, violation.invariant + " " + GroupId(report.signature), 0,
                    hunt.expects_finding ? "" : violation.summary, violation.details};
     for (const std::string& line : ScenarioToPaste(report)) test.details.push_back(line);
-    test.details.push_back("Replay it: " + report.replay_command);
+    for (const std::string& line : CommandsOf(report)) test.details.push_back(line);
+    if (!report.mismatch.empty()) test.details.push_back("Warning: " + report.mismatch);
     if (hunt.allowed.contains(report.signature)) {
       test.failure.clear();
       test.skipped = "Known to the corpus: " + violation.summary;

@@ -48,6 +48,31 @@ absl::StatusOr<std::vector<FatalStep>> RunExecutor::FatalStepsOf(const std::func
   return called->fatal_steps;
 }
 
+std::optional<Death> RunExecutor::CallHere(const std::function<void()>& make_run) const {
+  if (in_process()) {
+    make_run();
+    return std::nullopt;
+  }
+  CallOptions options;
+  options.limits = *children_;
+  const auto called = CallInChild(
+      [&make_run] {
+        make_run();
+        return std::string();
+      },
+      options);
+  if (!called.ok()) return Death();
+  std::vector<FatalStep> skipped;
+  if (const std::optional<Death>& death = called->death) {
+    if (death->kind != Death::Kind::kCrash || !death->in_step || death->from_outside) return death;
+    skipped = {death->AsFatalStep(CurrentRunPosition().runs + 1)};
+  }
+  SetFatalSteps(std::move(skipped));
+  make_run();
+  SetFatalSteps({});
+  return std::nullopt;
+}
+
 absl::StatusOr<RunExecutor::OneRun> RunExecutor::MakeRun(const SeededRuns& runs,
                                                          std::uint64_t run_seed) const {
   const auto called = Call([&] {

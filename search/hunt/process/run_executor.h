@@ -42,6 +42,11 @@ class RunExecutor {
   absl::StatusOr<std::vector<FatalStep>> FatalStepsOf(const std::function<void()>& call,
                                                       CallOptions options) const;
 
+  // Calls `make_run`, which makes one run, in this process. Unless in_process(), a child makes the
+  // run first, and a step that crashes it is skipped here: see FatalStep. If the child dies in any
+  // other way, this returns its death in place of the call.
+  std::optional<Death> CallHere(const std::function<void()>& make_run) const;
+
   // The result of MakeRun(), which makes one run with a new worker.
   struct OneRun {
     RunOutcome outcome;

@@ -22,9 +22,9 @@ namespace stampede {
 
 // A run that violated an invariant.
 //
-// Findings that seem to have the same cause form a *group*. They share a *signature*: that of the
-// violation (SignatureOf) or, after shrinking, that of the shrunk run (StorySignature). The
-// shortest report (FindingReport) represents the group.
+// Findings that violate one invariant in one way form a *group*, whether or not they have one
+// cause. They share a *signature* (SignatureOf), and one report (FindingReport) represents them. A
+// corpus has finer signatures (StorySignature).
 //
 // In file formats and some function names, a `kind` is the signature of a violation, and a `story`
 // is a report with its files.

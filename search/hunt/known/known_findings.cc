@@ -1,7 +1,9 @@
-#include "stampede/hunt/known_findings.h"
+#include "stampede/hunt/known/known_findings.h"
 
 #include <algorithm>
 
+#include "stampede/hunt/known/groups_by_site.h"
+#include "stampede/hunt/known/same_site.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {
@@ -27,6 +29,12 @@ absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
   const auto whole = ParseScenario(called->value, vocabulary);
   if (!whole.ok())
     return absl::UnavailableError("the corpus cannot store this run: " + report.replay_command);
+  const auto replayed = executor.RunScenario(runs.protocol(), *whole, {});
+  if (const std::string mismatch =
+          ReplayMismatch(report.outcome, replayed.value_or(ScenarioResult()).run);
+      !mismatch.empty())
+    return absl::InternalError("the corpus cannot store this run: " + mismatch + " of `" +
+                               report.replay_command + "`");
   report.scenario = called->value;
   report.scenario_steps.resize(whole->steps.size());
   return absl::OkStatus();
@@ -42,8 +50,8 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   for (const CorpusEntry& entry : *entries) {
     earlier_.insert(entry.id);
     if (entry.defect != setup_.defect || stop) continue;
-    const CorpusVerdict verdict =
-        RunEntry(setup_.corpus, entry, *setup_.protocol, limits, /*searches=*/true);
+    const CorpusVerdict verdict = RunEntry(setup_.corpus, entry, *setup_.protocol, limits,
+                                           /*searches=*/true, internal::AddCurrentSignatures);
     ++results_.entries_run;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
     if (verdict.fails && verdict.decisions == 0) known_[entry.id] = verdict.entry;
@@ -63,6 +71,11 @@ bool KnownFindings::Stop(HuntPlan& plan) const {
   if (known_.empty() || plan.keep_going || setup_.allow_known) return false;
   plan.runs = 0;
   return true;
+}
+
+std::unique_ptr<FindingGroups> KnownFindings::NewGroups(FindingGroups::Setup setup) const {
+  if (setup_.corpus.empty()) return std::make_unique<FindingGroups>(std::move(setup));
+  return std::make_unique<internal::GroupsBySite>(std::move(setup));
 }
 
 void KnownFindings::PutNewFirst(std::vector<FindingGroups::Group>& groups) {

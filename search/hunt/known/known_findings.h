@@ -1,11 +1,12 @@
 // What a corpus means for one hunt.
-#ifndef STAMPEDE_HUNT_KNOWN_FINDINGS_H_
-#define STAMPEDE_HUNT_KNOWN_FINDINGS_H_
+#ifndef STAMPEDE_HUNT_KNOWN_KNOWN_FINDINGS_H_
+#define STAMPEDE_HUNT_KNOWN_KNOWN_FINDINGS_H_
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -42,6 +43,9 @@ class KnownFindings {
   // `plan` and returns true. With `allow_known`, makes the hunt continue after findings instead.
   bool Stop(HuntPlan& plan) const;
 
+  // The groups of the hunt. With a corpus, they are split and shrunk so that they can be matched.
+  std::unique_ptr<FindingGroups> NewGroups(FindingGroups::Setup setup) const;
+
   // Whether PutNewFirst() has matched this group with an entry whose scenario still fails.
   bool Knows(const std::string& group) const { return matched_.contains(group); }
   // Moves the groups that are not known to the front. The others get the ids of their entries.
@@ -65,4 +69,4 @@ class KnownFindings {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_HUNT_KNOWN_FINDINGS_H_
+#endif  // STAMPEDE_HUNT_KNOWN_KNOWN_FINDINGS_H_

@@ -1,0 +1,29 @@
+// The measure by which the shrinker chooses among scenarios: how much a person must read.
+#ifndef STAMPEDE_HUNT_FINDINGS_READING_COST_H_
+#define STAMPEDE_HUNT_FINDINGS_READING_COST_H_
+
+#include <compare>
+#include <cstdint>
+
+#include "stampede/scenarios/scenario.h"
+
+namespace stampede::internal {
+
+// Lower is easier to read. Compared member by member.
+struct ReadingCost {
+  std::uint64_t lines = 0;
+  std::uint64_t replicas = 0;
+  std::uint64_t actions = 0;
+  friend auto operator<=>(const ReadingCost&, const ReadingCost&) = default;
+};
+
+// Of a scenario whose run has so many steps, each of which is a line of the timeline.
+ReadingCost CostOfSteps(const scenario::Scenario& scenario, std::uint64_t steps);
+
+// Of a run whose steps nobody reads, because it is stuck in a loop or they are those of a kernel.
+// Its lines are its actions, the operations of its exam, and the state of each replica.
+ReadingCost CostOfActions(const scenario::Scenario& scenario, std::uint64_t exam_operations);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_HUNT_FINDINGS_READING_COST_H_
