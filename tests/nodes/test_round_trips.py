@@ -1,0 +1,58 @@
+"""A recorded scenario repeats its run, in each adapter that `stampede` has itself.
+
+tests/package/example.cmake does the same for hosted code, linked programs, upgrades and lies.
+"""
+
+import os
+import re
+import shlex
+import subprocess
+import sys
+
+import pytest
+from test_binaries import cluster
+
+from conftest import HERE, ROOT, count, stampede
+
+sys.path.append(str(ROOT / "tests"))
+from round_trip import RoundTrips  # noqa: E402
+
+RUNS = count(1, 20)
+SHORT = "--events=200"
+
+
+def check(folder, *source, options=()):
+    return set(RoundTrips(os.environ["STAMPEDE"], folder, source, options).check(RUNS).injected)
+
+
+@pytest.mark.parametrize(
+    ("protocol", "defect"),
+    [("vsr", "stale-read"), ("raft", "acknowledges-before-write"), ("abd", "no-write-back")],
+)
+def test_pure_steps(tmp_path, protocol, defect):
+    check(tmp_path, options=["--protocol", protocol, "--defect", defect])
+
+
+def test_python(tmp_path, python_project):
+    source = "--node", shlex.join([sys.executable, str(python_project / "node.py")])
+    check(tmp_path, *source, options=["--defect=answers-before-sync", SHORT])
+
+
+def test_go(tmp_path, go_project):
+    subprocess.run(["go", "build", "-o", tmp_path / "node"], cwd=go_project, check=True)
+    check(tmp_path, "--node", tmp_path / "node", options=["--defect=answers-before-sync", SHORT])
+
+
+def test_maelstrom(tmp_path):
+    subprocess.run(["cc", HERE / "maelstrom/echo.c", "-o", tmp_path / "echo"], check=True)
+    check(tmp_path, "--maelstrom=./echo", "--workload=echo", "--node-count=3")
+
+
+def test_binaries_with_every_fault_type_that_they_can_have(tmp_path):
+    subprocess.run(["cc", HERE / "binaries/counter.c", "-o", tmp_path / "counter"], check=True)
+    keys = {"faults": {"crashes": 1, "rots": 1}, "progress": "connected-majority"}
+    keys |= {"actions": [{"name": "idle", "command": "true"}]}
+    injected = check(tmp_path, cluster(tmp_path, ["./counter"], {"count": 3}, **keys))
+    every = set(re.findall(r"^  (\S+)  ", stampede("list", "faults")[1], re.MULTILINE))
+    # Other programs have these.
+    assert every - injected <= {"client-crash", "upgrade", "twin", "lie"}
