@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Measures findings against planted defects: their size, and how often two are told apart.
+"""Measures findings of planted defects: their size and cost, and how often a corpus errs.
 
-The method and the results are in docs/hunt-folder.md. Finished cases stay in --work, and are not
-repeated.
+The methods and the results are in tools/bench/README.md and docs/hunt-folder.md. Finished cases
+stay in --work, and are not repeated.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import argparse
 import json
 import os
 import shutil
+import statistics
 import subprocess
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
@@ -39,15 +40,8 @@ PAIRS = {
     ],
 }
 SEEDS = (1, 2, 3, 4)
+STUCK = ("progress", "convergence", "stability", "duties", "storm")
 Row = dict[str, Any]
-
-
-def count_actions(scenario: Row) -> int:
-    verbs = ("deliver", "drop", "duplicate", "hold", "release", "delay")
-    return sum(
-        max(len(step[verb]) if isinstance(step.get(verb), list) else 1 for verb in verbs)
-        for step in scenario["steps"]
-    )
 
 
 @dataclass
@@ -71,7 +65,8 @@ class Case:
 
     def hunt(self, defects: str, out: str, *words: object) -> int:
         own = ("--seed", self.seed, "--out", self.folder / out)
-        return self.call(defects, "hunt", self.protocol, *own, *words)
+        protocol = [self.protocol] if self.protocol else ["--defect", defects]  # of an example
+        return self.call(defects, "hunt", *protocol, *own, *words)
 
     def failures(self, defects: str, *words: object) -> dict[int, object]:
         """The fingerprint of each failing run."""
@@ -110,13 +105,25 @@ class Case:
         return self.hunt(defects, "found", *words) != 1
 
 
+def size(case: Case, defect: str, _other: str) -> Row:
+    """The first finding of a hunt, and the CPU time from its failing run to its report."""
+    runs = case.failures(defect, "--runs", 20000)
+    if not runs:
+        return {}
+    case.hunt(defect, "found", "--runs", f"{min(runs)}..{min(runs) + 1}", "--repeat-every", 0)
+    (file,) = case.folder.glob("found/groups/*/report.json")
+    report = json.loads(file.read_text())
+    violation = report["scenario_violation"]
+    # Nobody reads the steps of a stuck run.
+    steps = report["actions"] if violation["invariant"] in STUCK else violation["step"]
+    return {"invariant": violation["invariant"], "steps": steps, "seconds": round(case.seconds, 2)}
+
+
 def alone(case: Case, defect: str, _other: str) -> Row:
     run = min(case.failures(defect, "--runs", 20000))
     known = case.is_known(defect, run, defect if case.seed != SEEDS[0] else None)
     (story,) = case.stories()
-    size = {"replicas": story["cluster"]["replicas"], "actions": count_actions(story)}
-    invariant = story["expect"]["violation"]
-    return {"invariant": invariant, **size, "seconds": round(case.seconds, 1), "known": known}
+    return {"invariant": story["expect"]["violation"], "known": known}
 
 
 def beside(case: Case, defect: str, other: str) -> Row:
@@ -128,18 +135,6 @@ def beside(case: Case, defect: str, other: str) -> Row:
     return {"hidden": hidden, "slipped": not case.shows(defect)}
 
 
-def together(case: Case, defect: str, other: str) -> Row:
-    """One hunt, long enough for both defects to fail a run."""
-    firsts = [
-        runs[0] for runs in (case.runs_of(defect, other), case.runs_of(other, defect)) if runs
-    ]
-    if len(firsts) < 2:
-        return {}
-    case.hunt(f"{defect},{other}", "found", "--runs", max(20, max(firsts) + 1), "--keep-going")
-    row = {"groups": len(case.stories()), "seconds": round(case.seconds, 1)}
-    return {**row, "shown": case.shows(defect) + case.shows(other)}
-
-
 def read_rows(work: Path) -> list[Row]:
     return [json.loads(file.read_text()) for file in sorted(work.glob("*/row.json"))]
 
@@ -147,51 +142,50 @@ def read_rows(work: Path) -> list[Row]:
 def summarize(rows: list[Row], baseline: list[Row]) -> None:
     def count(what: str, values: Iterable[bool]) -> None:
         listed = list(values)
-        print(f"  {what}: {sum(listed)} of {len(listed)}")
+        if listed:
+            print(f"  {what}: {sum(listed)} of {len(listed)}")
 
     def alike(row: Row, others: list[Row]) -> list[Row]:
         keys = ("defect", "invariant")
         return [other for other in others if all(other.get(key) == row[key] for key in keys)]
 
     def is_small(row: Row) -> bool:
-        others = alike(row, rows + baseline)
-        fewest = min(other["actions"] for other in others)
-        return bool(
-            row["replicas"] == min(other["replicas"] for other in others)
-            and row["actions"] <= max(1.5 * fewest, fewest + 3)
-        )
+        fewest = min(other["steps"] for other in alike(row, rows + baseline) if "steps" in other)
+        return bool(row["steps"] <= max(1.5 * fewest, fewest + 5))
 
+    if sized := [row for row in rows if "steps" in row]:
+        count("small findings", map(is_small, sized))
+        for key, what in ("steps", "steps"), ("seconds", "CPU seconds"):
+            values = [row[key] for row in sized]
+            print(f"  {what}: median {statistics.median(values):.2f}, sum {sum(values):.0f}")
     single = [row for row in rows if "known" in row]
     first = [row for row in single if row["seed"] == SEEDS[0]]
     later = [row for row in single if row not in first]
-    count("small findings", map(is_small, single))
-    print(f"  CPU seconds to shrink them: {sum(row['seconds'] for row in single):.0f}")
     count("known bugs called new", (not row["known"] for row in later))
     count("  with the same invariant", (not row["known"] for row in later if alike(row, first)))
     count("new bugs called known", (row["hidden"] for row in rows if "hidden" in row))
     count("shrunk to the other bug", (row["slipped"] for row in rows if "slipped" in row))
-    hunts = [row for row in rows if "shown" in row]
-    shown, groups, seconds = (
-        sum(row[key] for row in hunts) for key in ("shown", "groups", "seconds")
-    )
-    print(
-        f"  bugs with a group: {shown} of {2 * len(hunts)}, in {groups} groups and {seconds:.0f} s"
-    )
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=Path, default=Path("build/release"))
     parser.add_argument("--work", type=Path, default=Path("build/bench-findings"))
-    parser.add_argument("--baseline", type=Path, help="the --work of another commit, for its sizes")
+    parser.add_argument(
+        "--baseline", type=Path, action="append", default=[], help="another --work, for its sizes"
+    )
+    parser.add_argument(
+        "--example", nargs="+", help="PROGRAM DEFECT...: only the sizes of these findings"
+    )
     parser.add_argument("--half", choices=PAIRS)
-    parser.add_argument("--only", choices=("alone", "beside", "together"))
+    parser.add_argument("--only", choices=("size", "alone", "beside"))
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     options = parser.parse_args()
     work = options.work.resolve()
     work.mkdir(parents=True, exist_ok=True)
-    if not (work / "stampede").exists():
-        build(options.build, work / "stampede")
+    program = Path(options.example[0]).resolve() if options.example else work / "stampede"
+    if not program.exists():
+        build(options.build, program)
 
     def measure(stage: Callable[[Case, str, str], Row], pair: tuple[str, ...], seed: int) -> None:
         protocol, defect, other = pair
@@ -200,26 +194,25 @@ def main() -> None:
             return
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir()
-        row = stage(Case(work / "stampede", folder, protocol, seed), defect, other)
+        row = stage(Case(program, folder, protocol, seed), defect, other)
         (folder / "row.json").write_text(json.dumps({"defect": defect, "seed": seed, **row}))
         print(folder.name, row, flush=True)
 
-    for half in [options.half] if options.half else PAIRS:
-        pairs = PAIRS[half]
-        each = pairs + [(protocol, b, a) for protocol, a, b in pairs]
-        stages: list[tuple[Callable[[Case, str, str], Row], list[Any], tuple[int, ...]]] = [
-            (alone, each, SEEDS[:1]),
-            (alone, each, SEEDS[1:]),
-            (beside, each, SEEDS[1:]),
-            (together, pairs, SEEDS[:1]),
-        ]
-        for stage, cases, seeds in stages:
+    for half in ["example"] if options.example else [options.half] if options.half else PAIRS:
+        if options.example:
+            each = [("", defect, "") for defect in options.example[1:]]
+        else:
+            each = PAIRS[half] + [(protocol, b, a) for protocol, a, b in PAIRS[half]]
+        stages: list[tuple[Callable[[Case, str, str], Row], tuple[int, ...]]] = [(size, SEEDS)]
+        if not options.example:
+            stages += [(alone, SEEDS[:1]), (alone, SEEDS[1:]), (beside, SEEDS[1:])]
+        for stage, seeds in stages:
             with ThreadPoolExecutor(options.jobs) as pool:
-                for job in [pool.submit(measure, stage, p, seed) for p in cases for seed in seeds]:
+                for job in [pool.submit(measure, stage, p, seed) for p in each for seed in seeds]:
                     job.result()
         print(half)
-        rows = [row for row in read_rows(work) if any(row["defect"] in pair for pair in pairs)]
-        summarize(rows, read_rows(options.baseline) if options.baseline else [])
+        rows = [row for row in read_rows(work) if any(row["defect"] in case for case in each)]
+        summarize(rows, [row for other in options.baseline for row in read_rows(other)])
 
 
 if __name__ == "__main__":
