@@ -8,8 +8,8 @@
 #include <set>
 
 #include "stampede/cli/internal/check/check_options.h"
+#include "stampede/cli/internal/check/isolation_report.h"
 #include "stampede/cli/internal/inputs.h"
-#include "stampede/cli/internal/isolation_report.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/core/json.h"

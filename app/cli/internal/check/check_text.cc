@@ -3,8 +3,8 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/cli/internal/check/check_options.h"
+#include "stampede/cli/internal/check/isolation_report.h"
 #include "stampede/cli/internal/inputs.h"
-#include "stampede/cli/internal/isolation_report.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"

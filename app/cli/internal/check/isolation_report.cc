@@ -1,4 +1,4 @@
-#include "stampede/cli/internal/isolation_report.h"
+#include "stampede/cli/internal/check/isolation_report.h"
 
 #include <algorithm>
 #include <cstddef>

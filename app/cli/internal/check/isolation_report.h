@@ -1,6 +1,6 @@
 // What `stampede check` says about the isolation of a history: as text, as JSON and as a page.
-#ifndef STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
-#define STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
+#ifndef STAMPEDE_CLI_INTERNAL_CHECK_ISOLATION_REPORT_H_
+#define STAMPEDE_CLI_INTERNAL_CHECK_ISOLATION_REPORT_H_
 
 #include <cstdint>
 #include <string>
@@ -33,4 +33,4 @@ struct IsolationReport {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_CLI_INTERNAL_ISOLATION_REPORT_H_
+#endif  // STAMPEDE_CLI_INTERNAL_CHECK_ISOLATION_REPORT_H_
