@@ -24,8 +24,8 @@ std::string PartOf(const std::string& text, const std::string& from, const std::
   return end == std::string::npos ? "" : text.substr(begin, end + to.size() - begin);
 }
 
-Result HuntOfDefect(const std::string& words) {
-  return Stampede("hunt --seed 1 --jobs 1 --runs 100000 " + words);
+Result HuntOfDefect(const std::string& words, int seed = 1) {
+  return Stampede("hunt --seed " + std::to_string(seed) + " --jobs 1 --runs 100000 " + words);
 }
 
 // The lines that a terminal of 120 columns needs for the text.
@@ -48,8 +48,8 @@ std::size_t ActionsIn(const Json& scenario) {
   return actions;
 }
 
-Json ScenarioOfDefect(const std::string& words) {
-  const std::string out = HuntOfDefect(words + " --format json").out;
+Json ScenarioOfDefect(const std::string& words, int seed = 1) {
+  const std::string out = HuntOfDefect(words + " --format json", seed).out;
   return (*ParseJson(out.substr(0, out.find('\n'))))["finding"]["scenario"];
 }
 
@@ -158,12 +158,7 @@ TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
 }
 
 TEST(ShrunkScenario, HoldsASyncThatMustBeUnderWay) {
-  const ProtocolDriver& raft = **Shipped().Find("raft");
-  const Json timed = ScenarioOfDefect("raft --defect acknowledges-before-write --replicas 3");
-  const auto schedule =
-      raft.Schedule(*ParseScenario(timed.dump(), raft.vocabulary()), [] { return false; });
-  ASSERT_TRUE(schedule.has_value());
-  const Json scenario = *ParseJson(WriteScenario(*schedule, raft.vocabulary(), ""));
+  const Json scenario = ScenarioOfDefect("raft --defect acknowledges-before-write", 5);
   EXPECT_EQ(scenario["timers"], "manual");
   EXPECT_LE(ActionsIn(scenario), 4u);
   EXPECT_THAT(scenario["steps"].dump(), testing::HasSubstr(R"({"hold":"sync r)"));

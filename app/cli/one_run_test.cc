@@ -115,11 +115,12 @@ TEST(OneRunThatIsStuck, EndsSoonButIsJudgedByTheWholeBound) {
 TEST(StuckFinding, FailsInEveryCommandThatJudgesIt) {
   const std::string folder = NewFolder();
   const std::string hunt = "hunt vsr --defect never-catches-up --seed 1 --jobs 1 --shrink-runs 100";
-  const Result first = Stampede(hunt + " --corpus " + folder + "/known --out " + folder + "/hunt");
+  const Result first =
+      Stampede(hunt + " --whole --corpus " + folder + "/known --out " + folder + "/hunt");
   ASSERT_THAT(first.out, HasSubstr("it is still stuck at"));
   const std::string replay = CommandAfter("Replay it:", first.out);
   const std::string story = replay.substr(replay.find(' '));
-  const Result replayed = Stampede(replay + " --scenario " + folder + "/recorded.json");
+  const Result replayed = Stampede(replay + " --whole --scenario " + folder + "/recorded.json");
   EXPECT_EQ(replayed.code, 1);
   EXPECT_EQ(HeadOf(replayed.out), HeadOf(first.out));
   EXPECT_EQ(Stampede("run" + story).code, 0) << "it expects its violation";

@@ -97,7 +97,7 @@ ALL_FINDINGS = *HUNT, "--seed=1", "--keep-going", "-o", "found"
 def test_two_handlers_are_two_places_of_one_row(tmp_path):
     code, said = command(tmp_path, CREDIT)(*ALL_FINDINGS, BUGS="Spend Revoke")
     assert code == 1 and said.count("VIOLATION") == 1, said
-    assert re.search(r"replica, Spend .* seed", said) and "replica, Revoke" in said, said
+    assert re.search(r"replica, on Spend +seed", said) and "replica, on Revoke" in said, said
 
 
 def test_with_a_corpus_bugs_in_two_handlers_get_a_group_each(tmp_path):

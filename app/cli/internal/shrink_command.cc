@@ -202,10 +202,12 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const auto failing = AsScenario(run, options);
   if (!failing.ok()) return RefuseInput(failing.status());
   // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A
-  // run that `replay --scenario` has only recorded has no title.
+  // run that `replay --scenario` has only recorded has no title, and a test expects no violation.
   const bool is_finding = options.saves && failing->scenario.finding.has_value();
-  const bool shrinks_further = failing->scenario.title.empty() || options.shrink_runs.has_value() ||
-                               options.most_time.has_value();
+  const bool was_printed =
+      !failing->scenario.title.empty() && !failing->scenario.expect.violation.empty();
+  const bool shrinks_further =
+      !was_printed || options.shrink_runs.has_value() || options.most_time.has_value();
   if (is_finding && (failing->scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further))
     return SaveTest(failing->scenario, *failing->protocol, options);
   ProgressLine line;
