@@ -67,9 +67,9 @@ struct Essence {
       findings[finding.run] = finding.outcome->fingerprint;
     }
     counts = StateToJson(contents->state);
-    for (const char* key :
-         {"time", "seconds", "core_seconds", "growth", "repeated_runs",
-          "repeated_in_second_process", "repetition_seconds", "second_opinions"}) {
+    for (const char* key : {"time", "seconds", "core_seconds", "growth", "repeated_runs",
+                            "repeated_in_second_process", "repetition_seconds", "shrink_seconds",
+                            "second_opinions"}) {
       counts.erase(key);
     }
   }
