@@ -11,10 +11,11 @@ cd "$work"
 printf '#!/bin/sh\ntouch %s/built\nexit ${FAILS:-0}\n' "$work" >cmake
 chmod +x cmake
 PATH=$work:$PATH
+export TMPDIR=$work
 trap 'echo "failed in line $LINENO" >&2' ERR
 
 hunt=(hunt vsr --defect transfer-truncates-log --seed 22 --jobs 1 --shrink-for 1h --expect-finding)
-finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -vE 'Replay it|Save a test'; }
+finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -vE 'Replay it|Scenario:'; }
 "$first" "${hunt[@]}" >first.txt
 diff <(finding <first.txt) <("$whole" "${hunt[@]}" | finding)
 grep -q 'Steps that led to it' first.txt
