@@ -282,13 +282,11 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   } else if (of_liveness && settings.exam.timeouts > 0) {
     scenario.exam = {kTimeoutsOfRest, settings.exam.operations};
   }
-  if ((!violated && outcome.ending != Ending::kBrief && outcome.ending != Ending::kExcused &&
-       !ends_before_restart) ||
-      of_liveness || is_examined_) {
-    // The run of a scenario may end without healing.
-    append(scenario::Run{healed_at_.value_or(outcome.end) + Microseconds(1) - Time()});
-    append(scenario::Settle{});
-  } else {
+  const bool no_progress = violated && outcome.violation->invariant == kProgressName;
+  const bool settles = (!violated && outcome.ending != Ending::kBrief &&
+                        outcome.ending != Ending::kExcused && !ends_before_restart) ||
+                       of_liveness || is_examined_;
+  if (!settles || (no_progress && !is_examined_)) {
     // The run has ended while these clients thought. Without a later operation they would ask
     // again in the scenario, and sooner.
     for (const auto& [client, latest] : latest_) {
@@ -296,9 +294,11 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
       scenario.steps.push_back({"", "", scenario::AtTime{outcome.end + Microseconds(2)},
                                 scenario::Invoke{client, latest.operation, std::nullopt, {}}});
     }
-    append(scenario::Run{outcome.end + Microseconds(1) - Time()});
   }
-  const bool no_progress = violated && outcome.violation->invariant == kProgressName;
+  // The run of a scenario may end without healing.
+  const Time end = settles ? healed_at_.value_or(outcome.end) : outcome.end;
+  append(scenario::Run{end + Microseconds(1) - Time()});
+  if (settles) append(scenario::Settle{});
   if (violated) scenario.expect.violation = outcome.violation->invariant;
   if (settings.demand_progress && no_progress) {
     scenario.expect.no_progress_within = settings.liveness_bound;

@@ -12,7 +12,7 @@ import sys
 import pytest
 from test_binaries import cluster
 
-from conftest import HERE, ROOT, count, stampede
+from conftest import HERE, ROOT, count, python, stampede
 
 sys.path.append(str(ROOT / "tests"))
 from round_trip import RoundTrips  # noqa: E402
@@ -56,3 +56,12 @@ def test_binaries_with_every_fault_type_that_they_can_have(tmp_path):
     every = set(re.findall(r"^  (\S+)  ", stampede("list", "faults")[1], re.MULTILINE))
     # Other programs have these.
     assert every - injected <= {"client-crash", "upgrade", "twin", "lie"}
+
+
+def test_a_stuck_run_that_ends_while_clients_wait_to_ask_again(tmp_path):
+    source = "--node", python("server.py", "kv", "refuses")
+    trips = RoundTrips(os.environ["STAMPEDE"], tmp_path, source)
+    options = ["--replicas=3", "--events=300"]
+    hunt = trips.hunt(0, *options)
+    assert hunt["overview"][0]["failure"] == "progress: deadline"
+    trips.check_run(hunt, options, max_saves=0)

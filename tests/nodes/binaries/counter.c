@@ -17,7 +17,7 @@ static int Connect(const char* host, int listens) {
   setsockopt(end, SOL_SOCKET, SO_REUSEADDR, &listens, sizeof listens);
   setsockopt(end, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
   setsockopt(end, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-  if (!listens) connect(end, address->ai_addr, address->ai_addrlen);
+  if (!listens && connect(end, address->ai_addr, address->ai_addrlen) != 0) perror("connect");
   if (listens && bind(end, address->ai_addr, address->ai_addrlen) == 0) listen(end, 8);
   freeaddrinfo(address);
   return end;
