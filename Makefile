@@ -50,7 +50,7 @@ help:
 	@echo 'make bench-check               the speed of history checking: the tables of docs/checking.md and transactions.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
 	@echo 'make bench-regressions         whether saved findings still notice their bugs after edits'
-	@echo 'make bench-findings            the size, groups and explanations of findings'
+	@echo 'make bench-findings            the size, cost and explanations of findings'
 	@echo 'make bench-mutants             whether default hunts find mechanical mutants of three examples'
 	@echo 'make bench-pages               how fast the pages of long runs open and scroll'
 	@echo 'make random-histories          the history checkers against their definitions, 100,000 of each kind'

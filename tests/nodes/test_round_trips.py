@@ -19,6 +19,7 @@ from round_trip import RoundTrips  # noqa: E402
 
 RUNS = count(1, 20)
 SHORT = "--events=200"
+NOT_OF_BINARIES = {"client-crash", "lasting-slow-node"}
 
 
 def check(folder, *source, options=()):
@@ -30,7 +31,7 @@ def check(folder, *source, options=()):
     [("vsr", "stale-read"), ("raft", "acknowledges-before-write"), ("abd", "no-write-back")],
 )
 def test_pure_steps(tmp_path, protocol, defect):
-    check(tmp_path, options=["--protocol", protocol, "--defect", defect])
+    assert check(tmp_path, options=["--protocol", protocol, "--defect", defect]) >= NOT_OF_BINARIES
 
 
 def test_python(tmp_path, python_project):
@@ -54,8 +55,8 @@ def test_binaries_with_every_fault_type_that_they_can_have(tmp_path):
     keys |= {"actions": [{"name": "idle", "command": "true"}]}
     injected = check(tmp_path, cluster(tmp_path, ["./counter"], {"count": 3}, **keys))
     every = set(re.findall(r"^  (\S+)  ", stampede("list", "faults")[1], re.MULTILINE))
-    # Other programs have these.
-    assert every - injected <= {"client-crash", "upgrade", "twin", "lie"}
+    # The examples upgrade and pbft have the others.
+    assert every - injected <= NOT_OF_BINARIES | {"upgrade", "twin", "lie"}
 
 
 def test_a_stuck_run_that_ends_while_clients_wait_to_ask_again(tmp_path):
