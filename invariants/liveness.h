@@ -121,9 +121,8 @@ class Liveness {
     }
     if (settled_ || seen.now <= deadline_) return std::nullopt;
     return Report(seen,
-                  " " + ShowDuration(bound_) + " of virtual time after " +
-                      (seen.connectivity->anything_lasts() ? "all but lasting faults ended"
-                                                           : "everything healed"),
+                  " " + ShowDuration(bound_) + " after healing" +
+                      (seen.connectivity->anything_lasts() ? ", with permanent faults" : ""),
                   seen.connectivity->anything_lasts() ? "deadline-with-faults"
                                                       : stampede::internal::kDeadlineKind);
   }
@@ -138,7 +137,7 @@ class Liveness {
     settled_ = at_rest_ = IsAtRest(seen);
     if (!settled_ && (!Demands(Missed(seen)) || PromisesNothing(seen))) settled_ = halted_ = true;
     if (settled_) return std::nullopt;
-    return Report(seen, ", and nothing will ever happen any more", "idle");
+    return Report(seen, ", and no message or timer is pending", "idle");
   }
 
   // A scenario gives the run something to do. If it was at rest, it gets time for that.
@@ -383,13 +382,14 @@ class Liveness {
     }
     const InvariantInfo missed = Missed(seen);
     if (missed.name == kProgressName) {
-      return Violated(kProgress, seen, "an operation is still without an answer" + late,
-                      std::move(details), {kind});
+      return Violated(kProgress, seen, "an operation has no response" + late, std::move(details),
+                      {kind});
     }
     if (missed.name == kStabilityName) {
-      return Violated(kStability, seen,
-                      changed_.ToString() + " still changes its term or leads anew" + late,
-                      std::move(details), {kind});
+      return Violated(
+          kStability, seen,
+          changed_.ToString() + " still changes its term or becomes leader again" + late,
+          std::move(details), {kind});
     }
     if (missed.name == kDutiesName) {
       const Duty duty = FindDuty(seen).value_or(Duty{});

@@ -34,9 +34,9 @@ template <class P>
 class Timeliness<P, true> {
  public:
   static void List(std::vector<InvariantInfo>& list) {
-    list.push_back({kFailoverName, "after the loss of its leader a calm group soon has another"});
-    list.push_back({kLeaderlessName, "when faults end, a group is not long without a leader"});
-    list.push_back({kLeaderStaysName, "a leader stays while no fault strikes"});
+    list.push_back({kFailoverName, "a new leader is elected within the failover bound"});
+    list.push_back({kLeaderlessName, "after healing, a leader is elected within its bound"});
+    list.push_back({kLeaderStaysName, "a leader stays while no fault is injected"});
   }
   bool Disable(std::string_view name) {
     if (internal::IsOwnBound(name)) off_.emplace_back(name);

@@ -55,8 +55,12 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
     return line.find(expect.says) != line.npos ||
            internal::EarlierWording(line).find(expect.says) != line.npos;
   };
-  if (!says_it(violation.summary) && std::ranges::none_of(violation.details, says_it) &&
-      !says_it(internal::SummaryBeforeKinds(violation))) {
+  const auto any_line_says_it = [&](const Violation& worded) {
+    return says_it(worded.summary) || std::ranges::any_of(worded.details, says_it) ||
+           says_it(internal::SummaryBeforeKinds(worded));
+  };
+  if (!any_line_says_it(violation) &&
+      !any_line_says_it(internal::BeforeValuesInSummaries(violation))) {
     return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary +
            (violation.kind.empty() ? "" : R"( (its "kind" is ")" + violation.kind + "\")");
   }

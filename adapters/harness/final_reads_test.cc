@@ -259,7 +259,7 @@ TEST_P(EachEventualWorkload, WhatIsLostIsFound) {
 
 TEST(FinalReads, NameWhatIsLost) {
   const std::string said = Hunt({Kind::kBroadcast}, Flaw::kAnswersBeforeSync, 300).violation;
-  EXPECT_THAT(said, StartsWith("convergence: final reads lack something that was acknowledged"));
+  EXPECT_THAT(said, StartsWith("convergence: an acknowledged write was lost"));
   EXPECT_THAT(said, testing::ContainsRegex("r0 lacks [0-9]+: c.'s broadcast [0-9]+ was acknowl"));
 }
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/harness/internal/convergence.h"
 #include "stampede/harness/internal/rule.h"
+#include "stampede/invariants/internal/response_text.h"
 
 namespace stampede::harness {
 namespace {
@@ -96,14 +97,15 @@ bool Applies(const WorkloadSpec& workload, Check check) {
 
 Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answer, Flaw flaw,
                         std::string why) {
-  const std::string of_node =
-      asked.node_read.has_value() ? ", a final read of " + asked.node_read->ToString() : "";
-  Violation violation =
-      Finding("the response to " + asked.call.client.ToString() + " " + flaw.what,
-              {absl::StrCat("its ", asked.operation.ToString(), of_node, ", steps ", asked.at.step,
-                            " to ", at.step, ", was answered ", answer.ToString()),
-               std::move(why)},
-              flaw.kind);
+  const std::string response = stampede::internal::ShowResponse(
+      asked.call.client.ToString(), asked.operation.ToString(), answer.ToString());
+  Violation violation = Finding(
+      response + ", which " + flaw.what,
+      {absl::StrCat(
+           "it was invoked in step ", asked.at.step, " and answered in step ", at.step,
+           asked.node_read.has_value() ? ", a final read of " + asked.node_read->ToString() : ""),
+       std::move(why)},
+      flaw.kind);
   violation.steps = {asked.at.step};
   return violation;
 }

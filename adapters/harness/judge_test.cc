@@ -256,17 +256,17 @@ TEST(Judge, EachLevelAllowsWhatAStrongerOneForbids) {
                          {{kRead}, Value(1)}});
   const auto keeps = [&](Promise promise) { return Verdict({Kind::kRegister, promise}, history); };
   history[1].client = 0;
-  EXPECT_THAT(keeps(Promise::kLinearizable), StartsWith("linearizability: the response to c3"));
+  EXPECT_THAT(keeps(Promise::kLinearizable), StartsWith("linearizability: c3: read"));
   EXPECT_EQ(keeps(Promise::kSequential), "");
 
   history[3].client = 2;
-  EXPECT_THAT(keeps(Promise::kSequential), StartsWith("consistency: the response to c2"));
+  EXPECT_THAT(keeps(Promise::kSequential), StartsWith("consistency: c2: read"));
   EXPECT_THAT(keeps(Promise::kCausal), HasSubstr("violates the consistency model causal"));
   EXPECT_THAT(keeps(Promise::kMonotonic), HasSubstr("read -> 1 (step 41)"));
   EXPECT_EQ(keeps(Promise::kReadYourWrites), "");
 
   history[3].client = 0;
-  EXPECT_THAT(keeps(Promise::kReadYourWrites), StartsWith("consistency: the response to c0"));
+  EXPECT_THAT(keeps(Promise::kReadYourWrites), StartsWith("consistency: c0: read"));
   EXPECT_EQ(keeps(Promise::kEventual), "");
 
   history[3].result = Value(3);

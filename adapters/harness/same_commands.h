@@ -40,8 +40,9 @@ class SameCommands {
       if (AreSame(command, now.command)) continue;
       const bool is_alone = node == seen.node;
       return Violated(kInfo, seen,
-                      NowAndEarlier(seen.node, node) + " execute different commands at place " +
-                          std::to_string(now.index),
+                      (is_alone ? node.ToString() + " executed two"
+                                : NowAndEarlier(seen.node, node) + " executed") +
+                          " different commands at log index " + std::to_string(now.index),
                       {node.ToString() + (is_alone ? ", earlier: " : ": ") + Show(command),
                        seen.node.ToString() + (is_alone ? ", now: " : ": ") + Show(now.command)},
                       {"different-commands", {seen.node, node}});

@@ -139,7 +139,7 @@ class Linearizability {
     undecided_ = undecided_ || verdict == Verdict::kUnknown;
     if (verdict != Verdict::kViolation) return std::nullopt;
     return linearizability::WrongAnswer(kInfo, seen, history, search_->violation(),
-                                        search_->Conflict());
+                                        search_->Conflict(), search_->Expected());
   }
 
   Verdict Take(const typename ClientHistory<P>::Event& event) {

@@ -123,14 +123,13 @@ TEST(LinearizableAs, AViolationNamesTheAnswersThatContradictEachOther) {
   clients.Call(0, Acquire(9), false);
   clients.Call(1, Acquire(2), true);
   ASSERT_TRUE(clients.End().has_value());
-  EXPECT_EQ(clients.End()->summary, "the response to c1 is not linearizable");
+  EXPECT_EQ(clients.End()->summary,
+            "c1: Operation{acquires true, permits 2} returned true, which is not linearizable");
   EXPECT_THAT(clients.End()->details,
               testing::ElementsAre(
-                  "the operation Operation{acquires true, permits 2} was answered true",
-                  "it was invoked in step 5 and answered in step 6",
-                  "no order gives all of these answers, whatever the other answers were:",
-                  "  c0: Operation{acquires true, permits 2} was answered true, steps 1 to 2",
-                  "  c1: Operation{acquires true, permits 2} was answered true, steps 5 to 6"));
+                  "these operations conflict:",
+                  "  c0: Operation{acquires true, permits 2} returned true, steps 1 to 2",
+                  "  c1: Operation{acquires true, permits 2} returned true, steps 5 to 6"));
 }
 
 TEST(LinearizableAs, AGivenUpOperationMayTakeEffectLaterAndOnce) {

@@ -51,6 +51,53 @@ std::string EarlierWording(const std::string& line) {
             });
 }
 
+Violation BeforeValuesInSummaries(Violation violation) {
+  constexpr absl::string_view kReturned = " returned ";
+  const std::string now = violation.summary;
+  const std::size_t colon = now.find(": ");
+  const std::size_t returned = now.find(kReturned.data());
+  const bool is_response = now.starts_with('c') && colon < returned && returned != now.npos;
+  const auto reword = [&](const std::string& line) {
+    return absl::StrReplaceAll(
+        line,
+        {{kReturned, is_response ? " was answered " : kReturned},
+         {"these operations conflict:",
+          "no order gives all of these answers, whatever the other answers were:"},
+         {"no order of the operations gives that result",
+          "no order gives that answer, whatever the other answers were"},
+         {"an acknowledged write was lost", "final reads lack something that was acknowledged"},
+         {"agree for a while, and then lose a write again",
+          "agree only for a while, and then lack something again"},
+         {" executed two different commands at log index ",
+          " now and " + now.substr(0, now.find(' ')) +
+              " earlier execute different commands at place "},
+         {" executed different commands at log index ", " execute different commands at place "},
+         {"an operation has no response", "an operation is still without an answer"},
+         {"becomes leader again", "leads anew"},
+         {"no message or timer is pending", "nothing will ever happen any more"}});
+  };
+  for (std::string& line : violation.details) line = reword(line);
+  violation.summary = reword(now);
+  if (violation.kind.starts_with(kDeadlineKind)) {
+    absl::StrReplaceAll({{" after healing, with permanent faults",
+                          " of virtual time after all but lasting faults ended"},
+                         {" after healing", " of virtual time after everything healed"}},
+                        &violation.summary);
+  }
+  if (!is_response) return violation;
+  const std::string operation = now.substr(colon + 2, returned - colon - 2);
+  const std::string answer = reword(now.substr(returned));
+  for (const std::string& form : {"its " + operation + ",", "the operation " + operation,
+                                  "the operation \"" + operation + "\""})
+    violation.details.push_back(form + answer);
+  const std::size_t which = now.rfind(", which ");
+  violation.summary = "the response to " + now.substr(0, colon) +
+                      (violation.kind == "not-linearizable" || which == now.npos
+                           ? " is not linearizable"
+                           : now.substr(which + sizeof(", which") - 1));
+  return violation;
+}
+
 std::string SummaryBeforeKinds(const Violation& violation) {
   // Each # is the summary's next word with a digit, and $ is its last word.
   constexpr std::pair<std::string_view, std::string_view> kByKind[] = {

@@ -436,7 +436,7 @@ def test_sentinel_loses_an_acknowledged_write_in_a_failover():
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 def test_a_hunt_finds_that_loss(seed):
     option = f"--cluster={SENTINEL}/cluster.json"
-    lost = "final reads lack something that was acknowledged"
+    lost = "an acknowledged write was lost"
     expect_finding("redis/sentinel", lambda found: lost in str(found), option, runs=1000, seed=seed)
 
 

@@ -356,8 +356,7 @@ Found Convergence::LacksOverdue(const Round& round, NodeId client) {
       client.ToString(), " made this final read ", ShowDuration(round.began - last_invoked_),
       " of virtual time after the load's last operation; the nodes had ", ShowDuration(rest),
       " to converge"));
-  return Finding("final reads lack something that was acknowledged", std::move(shortfall.details),
-                 "lost-write");
+  return Finding("an acknowledged write was lost", std::move(shortfall.details), "lost-write");
 }
 
 Found Convergence::EndRound(NodeId client, const Moment& at) {
@@ -417,7 +416,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     judged_ += round->reads;
     shortfall.details.push_back("if the system is right to do so, disable " +
                                 std::string(kExamRestName));
-    return Finding("final reads agree only for a while, and then lack something again",
+    return Finding("final reads agree for a while, and then lose a write again",
                    std::move(shortfall.details), "diverged-again");
   }
   latest_round_ = at.now;
@@ -439,7 +438,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
         Show(healed_->lost) +
         " will never run again. The fault model says that the system survives this");
   }
-  return Finding(shortfall.has_lost ? "final reads lack something that was acknowledged"
+  return Finding(shortfall.has_lost ? "an acknowledged write was lost"
                                     : "final reads of different nodes still disagree",
                  std::move(shortfall.details),
                  shortfall.has_lost ? "lost-write" : "different-reads");

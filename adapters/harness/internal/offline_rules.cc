@@ -12,6 +12,7 @@
 #include "stampede/histories/consistency.h"
 #include "stampede/histories/explanation.h"
 #include "stampede/histories/offline_checker.h"
+#include "stampede/invariants/internal/response_text.h"
 
 namespace stampede::harness {
 namespace {
@@ -97,14 +98,14 @@ RecordedHistory AsRecorded(ModelKind model, const History& history) {
   return recorded;
 }
 
-// "  c1: dequeue was answered 12, steps 40 to 52", for each answer of the conflict.
+// "  c1: dequeue returned 12, steps 40 to 52", for each answer of the conflict.
 void AddConflict(const Explanation& explanation, std::vector<std::string>& details) {
   constexpr std::size_t kMostShown = 12;
   for (std::size_t i = 0; i < std::min(explanation.conflict.size(), kMostShown); ++i) {
     const ExplainedOperation& one = explanation.operations[explanation.conflict[i]];
     details.push_back(absl::StrCat(
         "  ", one.client, ": ", one.text,
-        one.end.has_value() ? absl::StrCat(" was answered ", one.answer, ", steps ", one.call_line,
+        one.end.has_value() ? absl::StrCat(" returned ", one.answer, ", steps ", one.call_line,
                                            " to ", one.end_line)
                             : absl::StrCat(" has no answer, from step ", one.call_line)));
   }
@@ -130,12 +131,13 @@ class QueueRule final : public OfflineRule<QueueRule> {
     const Explanation explanation = Explain(AsRecorded(ModelKind::kQueue, history), events, finding,
                                             ConflictingAnswers(ModelKind::kQueue, history, wrong));
     const ExplainedOperation& misfit = explanation.operations[explanation.misfit];
-    found = Finding(absl::StrCat("the response to ", misfit.client, " ", kNotLinearizable.what),
-                    {absl::StrCat("its ", misfit.text, ", steps ", misfit.call_line, " to ",
-                                  misfit.end_line, ", was answered ", misfit.answer)},
+    found = Finding(stampede::internal::ShowResponse(misfit.client, misfit.text, misfit.answer) +
+                        ", which " + kNotLinearizable.what,
+                    {absl::StrCat("it was invoked in step ", misfit.call_line,
+                                  " and answered in step ", misfit.end_line)},
                     kNotLinearizable.kind);
     if (explanation.conflict.size() > 1) {
-      found->details.emplace_back("no order gives all of these answers, whatever the others were:");
+      found->details.emplace_back("these operations conflict:");
       AddConflict(explanation, found->details);
     }
     return Verdict::kViolation;

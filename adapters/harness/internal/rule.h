@@ -34,7 +34,7 @@ struct Asked {
   std::string Name() const { return call.client.ToString() + "'s " + operation.ToString(); }
 };
 
-// What is wrong with a response. `what` completes "the response to c0".
+// What is wrong with a response. `what` completes "c0: read returned 3, which".
 struct Flaw {
   const char* kind;
   const char* what;

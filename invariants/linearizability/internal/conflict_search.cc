@@ -5,8 +5,10 @@
 #include <map>
 #include <memory>
 #include <numeric>
+#include <span>
 #include <utility>
 
+#include "stampede/core/internal/message_text.h"
 #include "stampede/invariants/linearizability/internal/offline_models.h"
 #include "stampede/invariants/linearizability/internal/offline_search.h"
 #include "stampede/invariants/linearizability/internal/unique_register.h"
@@ -184,6 +186,48 @@ std::vector<std::uint32_t> OnlineConflict(ModelKind model, const History& histor
     return DecideObject(model, weaker, events, limits).verdict == Verdict::kViolation;
   };
   return ConflictAt(history, violation, /*must_stop=*/{}, violates);
+}
+
+std::string ExpectedValues(ModelKind model, const History& history, std::uint32_t violation) {
+  constexpr std::size_t kMaxTries = 24;
+  constexpr std::size_t kMaxShown = 3;
+  constexpr std::size_t kMaxEvents = 2'000;
+  const Event& answer = history.events[violation];
+  if (answer.function != Function::kRead || model == ModelKind::kAccumulator) return "";
+  History other = WithoutEvents(history);
+  for (std::uint32_t i = 0; i <= violation; ++i) {
+    if (history.events[i].key == answer.key) other.events.push_back(history.events[i]);
+  }
+  if (other.events.size() > kMaxEvents) return "";
+  // The latest values are the likeliest. The results of appends are only in the table.
+  std::vector<ValueId> values;
+  const auto add = [&](ValueId value) {
+    if (value != answer.a && std::ranges::count(values, value) == 0) values.push_back(value);
+  };
+  bool appends = false;
+  for (auto event = other.events.rbegin(); event != other.events.rend(); ++event) {
+    appends |= event->function == Function::kAppend;
+    if (event->kind == Event::Kind::kInvoke && event->function != Function::kRead)
+      add(event->function == Function::kCas ? event->b : event->a);
+  }
+  add(InitialOf(model, history));
+  for (std::size_t id = appends ? history.values.size() : 0; id > 0 && values.size() <= kMaxTries;)
+    add(static_cast<ValueId>(--id));
+  std::vector<std::uint32_t> all(other.events.size());
+  std::iota(all.begin(), all.end(), 0u);
+  std::vector<std::string> shown;
+  bool is_complete = values.size() <= kMaxTries;
+  for (const ValueId value : std::span(values).first(std::min(values.size(), kMaxTries))) {
+    other.events.back().a = value;
+    OfflineLimits limits;
+    limits.configurations = kForOneTry;
+    limits.verdict_only = true;
+    const Verdict verdict = DecideObject(model, other, all, limits).verdict;
+    is_complete &= verdict != Verdict::kUnknown;
+    if (verdict == Verdict::kOk) shown.push_back(history.values.Show(value));
+  }
+  const std::string list = stampede::internal::ListOf(shown, " or ", kMaxShown);
+  return is_complete || list.empty() ? list : "for example " + list;
 }
 
 }  // namespace stampede::linearizability

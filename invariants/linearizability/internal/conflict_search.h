@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "stampede/invariants/linearizability/history_checker.h"
@@ -41,6 +42,10 @@ Finding DecideOffline(ModelKind model, const History& history, OfflineLimits lim
 // ConflictingAnswers in histories/offline_checker.h.
 std::vector<std::uint32_t> OnlineConflict(ModelKind model, const History& history,
                                           std::uint32_t violation);
+
+// If `violation` answers a read, the values that it could have returned instead: "3 or 4". Each is
+// tried in its place. "" if none is known.
+std::string ExpectedValues(ModelKind model, const History& history, std::uint32_t violation);
 
 }  // namespace stampede::linearizability
 

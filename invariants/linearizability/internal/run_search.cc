@@ -163,6 +163,10 @@ std::vector<std::size_t> RunSearch::Conflict() const {
   return origins;
 }
 
+std::string RunSearch::Expected() const {
+  return forgot_ ? "" : ExpectedValues(model_, history_, violation_);
+}
+
 // By operation, whether the history gives the same verdicts without it, whatever comes.
 std::vector<bool> RunSearch::SettledOperations() const {
   struct Operation {

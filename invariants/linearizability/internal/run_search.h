@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -58,6 +59,8 @@ class RunSearch {
   // The origins of a few answers that no order explains together. Empty if the history is too long
   // to tell. REQUIRES: the last verdict was kViolation.
   std::vector<std::size_t> Conflict() const;
+  // See ExpectedValues(). REQUIRES: the last verdict was kViolation.
+  std::string Expected() const;
 
  private:
   struct Open {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "stampede/core/show.h"
+#include "stampede/invariants/internal/response_text.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede::linearizability {
@@ -31,39 +32,47 @@ const typename ClientHistory<P>::Event* InvocationOf(const ClientHistory<P>& his
 }
 
 // The violation by the answer `wrong`. `conflict` has answers that no order gives together, or is
-// empty if they are unknown. Both are numbers of events of `history`.
+// empty if they are unknown. Both are numbers of events of `history`. `expected` has answers that
+// would have been right, as text; it may be empty.
 template <class P>
 [[gnu::cold]] Violation WrongAnswer(const InvariantInfo& info, const Observation<P>& seen,
                                     const ClientHistory<P>& history, std::size_t wrong,
-                                    const std::vector<std::size_t>& conflict) {
+                                    const std::vector<std::size_t>& conflict,
+                                    const std::string& expected = "") {
   using Recorded = typename ClientHistory<P>::Event;
   constexpr std::size_t kMostShown = 8;  // answers
   const auto exchange = [](const Recorded& invocation, const Recorded& answer) {
-    return Show(std::get<typename ClientHistory<P>::Invocation>(invocation.what).operation) +
-           " was answered " + Show(std::get<typename ClientHistory<P>::Answer>(answer.what).result);
+    return stampede::internal::ShowResponse(
+        answer.client.ToString(),
+        Show(std::get<typename ClientHistory<P>::Invocation>(invocation.what).operation),
+        Show(std::get<typename ClientHistory<P>::Answer>(answer.what).result));
   };
-  // "  c1: "read" was answered "x", steps 40 to 52".
+  // "  c1: read returned "x", steps 40 to 52".
   const auto describe = [&](std::size_t answered) -> std::string {
     const Recorded* invocation = InvocationOf(history, answered);
     if (invocation == nullptr) return "  an operation from so long ago that it is not recorded";
     const Recorded& answer = history.at(answered);
-    return "  " + answer.client.ToString() + ": " + exchange(*invocation, answer) + ", steps " +
-           std::to_string(invocation->step) + " to " + std::to_string(answer.step);
+    return "  " + exchange(*invocation, answer) + ", steps " + std::to_string(invocation->step) +
+           " to " + std::to_string(answer.step);
   };
   const Recorded& event = history.at(std::max(wrong, history.dropped()));
+  std::string summary = "the response to " + event.client.ToString() + " is not linearizable";
   std::vector<std::string> details;
+  const bool lists = conflict.size() > 1 && conflict.size() <= kMostShown;
   if (const Recorded* invocation = InvocationOf(history, wrong)) {
-    details = {"the operation " + exchange(*invocation, event),
-               "it was invoked in step " + std::to_string(invocation->step) +
-                   " and answered in step " + std::to_string(event.step)};
+    summary = exchange(*invocation, event) +
+              (expected.empty() ? ", which is not linearizable" : ", expected " + expected);
+    if (!lists) {
+      details = {"it was invoked in step " + std::to_string(invocation->step) +
+                 " and answered in step " + std::to_string(event.step)};
+    }
   }
-  if (conflict.size() == 1) {
-    details.emplace_back("no order gives that answer, whatever the other answers were");
-  } else if (conflict.empty() || conflict.size() > kMostShown) {
-    details.emplace_back("everything before that answer is linearizable");
-  } else {
-    details.emplace_back("no order gives all of these answers, whatever the other answers were:");
+  if (lists) {
+    details.emplace_back("these operations conflict:");
     for (const std::size_t number : conflict) details.push_back(describe(number));
+  } else {
+    details.emplace_back(conflict.size() == 1 ? "no order of the operations gives that result"
+                                              : "everything before that answer is linearizable");
   }
   std::vector<std::uint64_t> steps;
   const auto involve = [&](std::size_t answered) {
@@ -72,8 +81,8 @@ template <class P>
   };
   involve(wrong);
   if (conflict.size() <= kMostShown) std::ranges::for_each(conflict, involve);
-  return Violated(info, seen, "the response to " + event.client.ToString() + " is not linearizable",
-                  std::move(details), {"not-linearizable", {}, std::move(steps)});
+  return Violated(info, seen, std::move(summary), std::move(details),
+                  {"not-linearizable", {}, std::move(steps)});
 }
 
 }  // namespace stampede::linearizability

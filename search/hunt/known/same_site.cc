@@ -139,10 +139,11 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   const auto of_summary = [&](const std::string& summary) {
     return without_lines(SignatureOf({violation.invariant, summary, {}, 0, {}, {}}));
   };
+  const Violation earlier = internal::BeforeValuesInSummaries(violation);
   return !entry.tells_causes &&
          (entry.signature == report.story_signature ||
-          of_summary(entry.summary) == of_summary(violation.summary) ||
-          of_summary(entry.summary) == of_summary(internal::SummaryBeforeKinds(violation)));
+          of_summary(entry.summary) == of_summary(earlier.summary) ||
+          of_summary(entry.summary) == of_summary(internal::SummaryBeforeKinds(earlier)));
 }
 
 }  // namespace stampede
