@@ -107,7 +107,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"hunt --no-knobs a,b", "there is no knob 'a'; the protocol declares none"},
         BadCase{"hunt --log loud",
                 "there is no log level 'loud'; one of trace, debug, info, warn, error, off"},
-        BadCase{"replay", "run is required"},
+        BadCase{"replay", "replay needs an argument: Run seeds"},
         BadCase{"replay 99999999999999999999", "is not a run seed"},
         BadCase{"shrink 99999999999999999999", "is not a run seed"},
         BadCase{"replay 7 --until soon", "'soon' is not a whole number"},
@@ -138,7 +138,8 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"bench hunting abd --format yaml", "--format"},
         BadCase{"bench hunting abd --replicas 1", "replicas"},
         BadCase{"bench hunting abd --step-timeout soon", "--step-timeout: 'soon'"},
-        BadCase{"completion", "shell is required"}, BadCase{"new store", "--protocol is required"},
+        BadCase{"completion", "completion needs an argument"},
+        BadCase{"new store", "--protocol is required"},
         BadCase{"new 7up --protocol gossip", "a project's name begins with a letter"},
         BadCase{"new store --protocol gosip", "did you mean 'gossip'?"}),
     NameOf);

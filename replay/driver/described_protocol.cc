@@ -79,17 +79,21 @@ absl::Status FixSettings(const RunChoices& choices,
                          const std::shared_ptr<const ProtocolTable>& table,
                          AnyHuntSettings& settings) {
   auto chosen = choices.settings;
+  std::vector<std::string_view> defects;
+  for (const DefectInfo& defect : table->defects) defects.push_back(defect.name);
+  const auto no_such_defect = [&] {
+    return absl::InvalidArgumentError("--defect: there is no defect '" +
+                                      choices.defect.substr(0, 64) + "'" +
+                                      Suggestion(choices.defect, defects));
+  };
   if (!choices.defect.empty()) {
     const Json usual = *ParseJson(ConfigText(*table, *table->options));
     chosen.push_back(SettingOfDefect(usual, choices.defect));
-    std::vector<std::string_view> all;
-    for (const DefectInfo& defect : table->defects) all.push_back(defect.name);
-    if (chosen.back().first == "defect" && all.empty())
+    if (chosen.back().first == "defect" && defects.empty())
       return absl::InvalidArgumentError(std::string(table->name) + " has no planted defects");
     if (table->has_parts && chosen.back().second != "none" &&
-        std::ranges::count(all, choices.defect) == 0) {
-      return absl::InvalidArgumentError("there is no defect '" + choices.defect.substr(0, 64) +
-                                        "'" + Suggestion(choices.defect, all));
+        std::ranges::count(defects, choices.defect) == 0) {
+      return no_such_defect();
     }
   }
   std::unique_ptr<AnyOptions> base = table->options->Clone();
@@ -98,7 +102,8 @@ absl::Status FixSettings(const RunChoices& choices,
       return SetFieldOf(shape, setting.first, setting.second,
                         [&](ValueReader& in) { table->values->ReadConfig(in, options); });
     };
-    if (auto status = set(*base); !status.ok()) return status;
+    if (auto status = set(*base); !status.ok())
+      return !choices.defect.empty() && &setting == &chosen.back() ? no_such_defect() : status;
     settings.fixed.names.push_back(setting.first);
     settings.overrides.emplace_back([set](AnyOptions& options) { set(options).IgnoreError(); });
   }

@@ -106,6 +106,18 @@ CommandDescription DescribeCommand(const CLI::App& app, const OptionFacts& facts
   return described;
 }
 
+// The parser names a missing argument, as in "run is required". Its help says more.
+absl::Status CheckPositionals(const CLI::App& app) {
+  const std::vector<CLI::App*> chosen = app.get_subcommands();
+  if (!chosen.empty()) return CheckPositionals(*chosen.front());
+  for (const CLI::Option* option : app.get_options()) {
+    if (option->get_required() && !option->nonpositional() && option->count() == 0)
+      return absl::InvalidArgumentError(app.get_name() +
+                                        " needs an argument: " + option->get_description());
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 SubcommandOption& SubcommandOption::Required() {
@@ -324,6 +336,9 @@ absl::StatusOr<bool> Arguments::Parse(int argc, const char* const* argv) {
     if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
       app_->exit(error);  // prints the version
       return false;
+    }
+    if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError)) {
+      if (auto status = CheckPositionals(*app_); !status.ok()) return status;
     }
     std::vector<std::string> commands;
     for (const CLI::App* command : app_->get_subcommands({}))
