@@ -2,6 +2,8 @@
 
 #include <cstddef>
 
+#include "stampede/core/json.h"
+
 namespace stampede::hosted {
 
 std::string Bytes::AsData() const {
@@ -18,6 +20,13 @@ std::string Bytes::AsData() const {
   }
   if (view().size() > kMostShown) text += "... " + std::to_string(view().size()) + " bytes";
   return text;
+}
+
+std::string Bytes::AsFields() const {
+  const bool may_be_json = view().starts_with('{') || view().starts_with('[');
+  const Json json = may_be_json ? ParseJson(view()).value_or(Json()) : Json();
+  if (json.is_object()) return JsonLine(json);
+  return "{" + (json.is_array() ? JsonLine(json) : ToString()) + "}";
 }
 
 }  // namespace stampede::hosted

@@ -24,6 +24,8 @@ class Bytes {
   friend bool operator==(const Bytes&, const Bytes&) = default;
   void AddTo(Hasher& hasher) const { payload_.AddTo(hasher); }
   std::string AsData() const;
+  // As the content of a message, in braces. A JSON object is shown as that.
+  std::string AsFields() const;
   std::string ToString() const { return "\"" + AsData() + "\""; }
 
  private:

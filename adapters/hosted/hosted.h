@@ -35,6 +35,9 @@
 //                                    `file_system` of a derived struct's Config wins over it
 //   static constexpr bool kSyncsFail = true
 //                                    it looks at what SyncFile returns, so hunts make syncs fail
+//   static std::string ShowMessage(std::string_view type, std::string_view bytes)
+//                                    the text of a message in findings, such as "term 3, index 7".
+//                                    Without it, or for "", JSON is shown by its fields
 //   kName, kNetwork, kVersions       as in core/protocol.h
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one

@@ -119,6 +119,26 @@ Result Play(const std::string& begins, const std::string& steps) {
   return Stampede("run " + Scenario(begins, steps), Protocols());
 }
 
+struct SendsJson {
+  static constexpr auto kMessages = Names("Vote");
+};
+struct DecodesItsBytes : SendsJson {
+  static std::string ShowMessage(std::string_view type, std::string_view bytes) {
+    return bytes.starts_with('{') ? ""
+                                  : std::string(type) + " in term " + std::to_string(bytes.at(0));
+  }
+};
+
+TEST(Hosted, AMessageIsShownAsItsJsonOrByTheNodesDecoder) {
+  using hosted::Bytes;
+  using hosted::internal::Named;
+  EXPECT_EQ(Show(Named<SendsJson, 0>{Bytes(R"({ "term": 3 })")}), R"(Vote{"term":3})");
+  EXPECT_EQ(Show(Named<SendsJson, 0>{Bytes("{\x07")}), R"(Vote{"{\x07"})");
+  EXPECT_EQ(Show(Named<DecodesItsBytes, 0>{Bytes("\x07")}), "Vote{Vote in term 7}");
+  EXPECT_EQ(Show(Named<DecodesItsBytes, 0>{Bytes(R"({"a":1})")}), R"(Vote{"a":1})");
+  EXPECT_THAT(Show(Named<DecodesItsBytes, 0>{Bytes("")}), HasSubstr("ShowMessage threw: "));
+}
+
 TEST(Hosted, WhatFollowsABlockingSyncLeavesWhenTheDiskIsDone) {
   const std::string crashes = R"({"invoke": 1, "client": "c0"}, {"deliver": "Ask c0->r0"},
                                  {"crash": "r0"}, )";

@@ -5,8 +5,10 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -158,6 +160,19 @@ struct Named {
   constexpr auto Fields() { return std::tie(bytes); }
   constexpr auto Fields() const { return std::tie(bytes); }
   friend bool operator==(const Named&, const Named&) = default;
+
+  std::string ToString() const {
+    if constexpr (requires { std::string(Node::ShowMessage(kTypeName, bytes.view())); }) {
+      try {
+        const std::string text(Node::ShowMessage(kTypeName, bytes.view()));
+        if (!text.empty()) return std::string(kTypeName) + "{" + text + "}";
+      } catch (const std::exception& error) {  // a slip in the decoder must not hide the finding
+        return std::string(kTypeName) + "{" + bytes.ToString() +
+               ", ShowMessage threw: " + error.what() + "}";
+      }
+    }
+    return std::string(kTypeName) + bytes.AsFields();
+  }
 };
 
 // --- Clients ---
