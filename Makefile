@@ -272,6 +272,7 @@ bench-findings: configure
 	@rm -rf build/bench-findings
 	@python3 -B tools/bench/findings/bench.py $(ARGS)
 	@for protocol in vsr raft abd; do python3 -B tools/bench/findings/guilty.py build/release/cli/stampede --protocol $$protocol || exit; done
+	@python3 -B tools/bench/findings/guilty.py build/release/cli/stampede --node "python3 $(CURDIR)/examples/multi-paxos/node.py" --runs 150
 
 bench-regressions: configure
 	@tools/install-dependencies.sh long

@@ -55,6 +55,11 @@ void SetFatalSteps(std::vector<FatalStep> steps) {
   FatalSteps() = std::move(steps);
 }
 
+void AddFatalStepOfNextRun(FatalStep step) {
+  step.run = position->runs.load(std::memory_order_relaxed) + 1;
+  FatalSteps().push_back(std::move(step));
+}
+
 const FatalStep& CurrentFatalStep() {
   const FatalStep* fatal = FatalStepOf(position->runs.load(std::memory_order_relaxed));
   STAMPEDE_CHECK(fatal != nullptr, "the run has a step that is not taken");

@@ -75,6 +75,8 @@ bool IsFatal(std::string_view invariant);
 
 // Sets the fatal steps for the runs that this process begins from now on, on one thread.
 void SetFatalSteps(std::vector<FatalStep> steps);
+// The same for the next run of this thread, whatever `step.run` says. Other fatal steps stay.
+void AddFatalStepOfNextRun(FatalStep step);
 // The fatal step of the calling thread's run. REQUIRES: the run has one.
 const FatalStep& CurrentFatalStep();
 

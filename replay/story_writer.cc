@@ -12,6 +12,8 @@
 namespace stampede {
 namespace {
 
+using internal::LineKind;
+
 // Formats `{"pause": ["r1", "r2"]}` as `pause r1, r2`.
 std::string ShowFault(const Json& fault) {
   std::string text;
@@ -55,11 +57,13 @@ std::string ShowCrash(DiskLoss loss, Duration down) {
 
 }  // namespace
 
-void StoryWriter::Between(const std::string& at, const std::string& who, const std::string& what,
-                          internal::LineKind kind) const {
+void StoryWriter::Between(Event event) const {
+  if (on_event_) return on_event_(std::move(event));
   char head[64];
-  std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", "", at.c_str(), who.c_str());
-  line_(tags_lines_ ? Tagged(kind, head + what) : head + what);
+  std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", "",
+                event.at.has_value() ? ShowMilliseconds(*event.at).c_str() : "",
+                event.node.has_value() ? event.node->ToString().c_str() : "");
+  line_(tags_lines_ ? Tagged(event.kind, head + event.text) : head + event.text);
 }
 
 void StoryWriter::OnStep(const StepView& step) {
@@ -68,13 +72,14 @@ void StoryWriter::OnStep(const StepView& step) {
   if (!step.crashed) return;
   const std::string text = ShowCrash(crash_in_step_.loss, crash_in_step_.down) +
                            unsynced_.TellCrash(step.node, crash_in_step_.loss);
-  Between(ShowMilliseconds(step.at), step.node.ToString(), text, internal::LineKind::kCrash);
+  Between({LineKind::kCrash, step.at, step.node, text});
 }
 
 void StoryWriter::OnLost(const MessageName& name, Loss why) {
-  Between("", "", ShowName(name, vocabulary_) + " is lost: " + std::string(EnumName(why)),
-          why == Loss::kDropped ? internal::LineKind::kDroppedMessage
-                                : internal::LineKind::kLostMessage);
+  Between({why == Loss::kDropped ? LineKind::kDroppedMessage : LineKind::kLostMessage,
+           {},
+           {},
+           ShowName(name, vocabulary_) + " is lost: " + std::string(EnumName(why))});
 }
 
 void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
@@ -83,8 +88,10 @@ void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
 
 void StoryWriter::OnHeal(const FaultState& lasting) {
   const std::string rest = ShowFaults(FaultsIn(lasting), lasting.slots());
-  Between("", "", "all faults end" + (rest.empty() ? "" : " but these permanent ones: " + rest),
-          rest.empty() ? internal::LineKind::kHealing : internal::LineKind::kHealingWithFaults);
+  Between({rest.empty() ? LineKind::kHealing : LineKind::kHealingWithFaults,
+           {},
+           {},
+           "all faults end" + (rest.empty() ? "" : " but these permanent ones: " + rest)});
   faults_.Clear();
   faults_.Set(Time(), lasting);
 }
@@ -93,10 +100,10 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
   if (const auto* crash = std::get_if<CrashNode>(&command)) {
     const std::string text =
         ShowCrash(crash->loss, crash->down) + unsynced_.TellCrash(crash->node, crash->loss);
-    Between(ShowMilliseconds(now), crash->node.ToString(), text, internal::LineKind::kCrash);
+    Between({LineKind::kCrash, now, crash->node, text});
   } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
-    Between(ShowMilliseconds(now), upgrade->node.ToString(),
-            "will next start in version " + std::to_string(upgrade->version));
+    Between({LineKind::kFault, now, upgrade->node,
+             "will next start in version " + std::to_string(upgrade->version)});
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     OnLost(drop->message, Loss::kDropped);
   } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
@@ -105,7 +112,7 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     if (tags_lines_ && !StepsAreOpaque(vocabulary_)) faults.ClearJumps();
     NoteFaults(now, faults);
   } else if (std::holds_alternative<BeginExam>(command)) {
-    Between(ShowMilliseconds(now), "", "the cluster has recovered, and the exam begins");
+    Between({LineKind::kOther, now, {}, "the cluster has recovered, and the exam begins"});
   }  // other commands show up as the steps that they cause, or as lost messages
 }
 
@@ -116,8 +123,8 @@ void StoryWriter::NoteFaults(Time at, const FaultState& faults) {
   change.begun.insert(change.begun.end(), change.instants.begin(), change.instants.end());
   const std::string ended = ShowFaults(over, faults.slots());
   const std::string begun = ShowFaults(change.begun, faults.slots());
-  if (!ended.empty()) Between(ShowMilliseconds(at), "", "ends: " + ended);
-  if (!begun.empty()) Between(ShowMilliseconds(at), "", "begins: " + begun);
+  if (!ended.empty()) Between({LineKind::kFault, at, {}, "ends: " + ended});
+  if (!begun.empty()) Between({LineKind::kFault, at, {}, "begins: " + begun});
 }
 
 }  // namespace stampede

@@ -3,6 +3,7 @@
 #define STAMPEDE_REPLAY_STORY_WRITER_H_
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,6 +20,14 @@ class StoryWriter final : public RunObserver {
  public:
   using Line = std::function<void(const std::string& line)>;
 
+  // What happens between two steps.
+  struct Event {
+    internal::LineKind kind = internal::LineKind::kFault;
+    std::optional<Time> at;
+    std::optional<NodeId> node;
+    std::string text;
+  };
+
   // `window` is the length of the run's windows.
   StoryWriter(const Vocabulary& vocabulary, Duration window, Line line, bool with_steps = true,
               bool tags_lines = false)
@@ -27,6 +36,11 @@ class StoryWriter final : public RunObserver {
         line_(std::move(line)),
         with_steps_(with_steps),
         tags_lines_(tags_lines) {}
+  // Passes on the events between steps as data, and writes no lines.
+  StoryWriter(const Vocabulary& vocabulary, std::function<void(Event)> on_event, Duration window)
+      : StoryWriter(vocabulary, window, nullptr, /*with_steps=*/false) {
+    on_event_ = std::move(on_event);
+  }
 
   void OnStep(const StepView& step) override;
   void OnCrash(const CrashPoint& crash) override { crash_in_step_ = crash; }
@@ -36,9 +50,7 @@ class StoryWriter final : public RunObserver {
   void OnCommand(const Command& command, Time now) override;
 
  private:
-  // Writes a line for an event between steps. `at` and `who` may be "".
-  void Between(const std::string& at, const std::string& who, const std::string& what,
-               internal::LineKind kind = internal::LineKind::kFault) const;
+  void Between(Event event) const;
   void NoteFaults(Time at, const FaultState& faults);
 
   const Vocabulary vocabulary_;
@@ -46,6 +58,7 @@ class StoryWriter final : public RunObserver {
   const Line line_;
   const bool with_steps_;
   const bool tags_lines_;
+  std::function<void(Event)> on_event_;
   FaultSpans faults_;
   internal::UnsyncedWrites unsynced_;
   CrashPoint crash_in_step_;

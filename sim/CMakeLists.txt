@@ -1,7 +1,7 @@
 stampede_library(sim
   HEADERS
     command.h hunt_settings.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
-    caveat_kind.h line_kind.h run_notes.h traits_of_runs.h
+    caveat_kind.h check_marks.h line_kind.h run_notes.h traits_of_runs.h
     performance.h run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h

@@ -31,7 +31,7 @@ TEST(Documents, TheFindingIsWhatTheHuntPrints) {
 
 TEST(Documents, ThePictureIsThatOfTheFinding) {
   const std::string page = TextOf(InTree("/docs/findings.md"));
-  const std::size_t begin = page.find("\n    {\n");
+  const std::size_t begin = page.find("\n    {\"version\"");
   const std::string file = NewFolder() + "/finding.json";
   std::ofstream(file) << page.substr(begin, page.find("\n\n", begin) - begin);
   EXPECT_EQ(Stampede("report " + file + " --why --format svg").out,

@@ -1,5 +1,7 @@
 // What a hunt prints of a finding. STAMPEDE_PASTE_ALL=1 pastes the scenario of every planted
 // defect.
+#include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <fstream>
 #include <regex>
@@ -26,20 +28,6 @@ std::string PartOf(const std::string& text, const std::string& from, const std::
 
 Result HuntOfDefect(const std::string& words, int seed = 1) {
   return Stampede("hunt --seed " + std::to_string(seed) + " --jobs 1 --runs 100000 " + words);
-}
-
-// The lines that a terminal of 120 columns needs for the text.
-std::size_t RowsOnTerminal(const std::string& text) {
-  std::size_t rows = 0;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);)
-    rows += (line.size() + 119) / 120 + line.empty();
-  return rows;
-}
-
-// The rows of all that a hunt prints before its overview.
-std::size_t RowsOfFinding(const std::string& out) {
-  return RowsOnTerminal(out.substr(0, out.find("\nFailing runs")));
 }
 
 std::size_t ActionsIn(const Json& scenario) {
@@ -69,13 +57,10 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     Result hunt = Stampede(words);
     if (hunt.code == 0) continue;
     ++pasted;
-    // The violating step is never cut, so its rows after the sixth may exceed the screen.
-    const std::string last = PartOf(hunt.out.substr(hunt.out.rfind(" ms  ")), " ms", "\n\n");
-    EXPECT_LE(RowsOfFinding(hunt.out), 54 + std::max<std::size_t>(6, RowsOnTerminal(last) - 1))
-        << hunt.out;
-    const char* const whole = hunt.out.find("Truncated: ") == std::string::npos ? "" : " --whole";
+    const char* const whole =
+        hunt.out.find("--whole prints it") == std::string::npos ? "" : " --whole";
     if (*whole != '\0') hunt = Stampede(words + whole);
-    const std::string scenario = PartOf(hunt.out, "\n    {\n", "\n    }\n");
+    const std::string scenario = PartOf(hunt.out, "\n    {\"version\"", "\n\n");
     std::ofstream(file) << scenario;
     EXPECT_EQ(Stampede("run " + file).code, 0) << defect << scenario;
     Stampede("run " + file + " --trace " + file + "l");
@@ -100,21 +85,23 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
   const std::string out = HuntOfDefect("--defect stale-read").out;
   std::smatch named;
   ASSERT_TRUE(std::regex_search(out, named, std::regex("seen after step ([0-9]+) ")));
-  std::string last;
-  const std::regex step("\n +([0-9]+) +[0-9.]+ ms  [rc]");
-  for (std::sregex_iterator at(out.begin(), out.end(), step), end; at != end; ++at) last = (*at)[1];
-  EXPECT_EQ(last, named[1]);
+  EXPECT_THAT(out, testing::ContainsRegex("\n  x +" + named[1].str() +
+                                          " c[0-9] [^\n]*\n(    [^\n]*\n)*  [NT]"));
 }
 
-TEST(FindingText, ReachesBackToTheCauseAndShowsWhatChanged) {
-  const std::string steps =
-      PartOf(Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out,
-             "Steps that led", "Replay it");
-  EXPECT_THAT(steps, testing::HasSubstr("view started by its primary"));
-  EXPECT_THAT(steps, testing::HasSubstr("view: 0 -> 1"));
-  EXPECT_THAT(steps, testing::Not(testing::ContainsRegex("sync#[0-9]+ r[0-9]\n")));
+TEST(FindingText, OfTheReadmeHasItsValuesItsCauseAndItsScenario) {
+  const std::string out =
+      Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out;
+  EXPECT_THAT(out, testing::HasSubstr("c0: get k1 returned \"\", expected \"c1.1\"\n"));
+  EXPECT_THAT(out, testing::ContainsRegex("! +[0-9]+ r2 +view timer, early -> "));
+  EXPECT_THAT(out, testing::ContainsRegex("r1 +DoViewChange[^\n]*  leader,"));
+  // The read that goes wrong changes nothing.
+  EXPECT_THAT(out, testing::ContainsRegex("from c0 -> Reply\n? +unchanged: leader,"));
+  EXPECT_THAT(out, testing::Not(testing::HasSubstr("sync done")));
+  EXPECT_THAT(PartOf(out, "A scenario that fails", "Replay it"),
+              testing::HasSubstr("\"steps\": ["));
   EXPECT_THAT(HuntOfDefect("raft --defect acknowledges-whole-log").out,
-              testing::ContainsRegex("the states of r[0-9] and r[0-9] differ in:\n"));
+              testing::ContainsRegex("r[0-9] and r[0-9] differ in: "));
 }
 
 TEST(FindingText, OfProgressNamesOperationFaultsAndPromise) {
@@ -122,8 +109,7 @@ TEST(FindingText, OfProgressNamesOperationFaultsAndPromise) {
   EXPECT_THAT(out, testing::ContainsRegex("c[0-9] is waiting for a response to \"[a-z]"));
   EXPECT_THAT(out, testing::HasSubstr("faults still active: "));
   const std::string loop = PartOf(out, "These steps repeat", "Replay it");
-  EXPECT_THAT(loop, testing::ContainsRegex("RequestVote#[0-9]{3}[^\n]*\n?[^\n]* times\\)"));
-  EXPECT_LE(RowsOfFinding(out), 60u);
+  EXPECT_THAT(loop, testing::ContainsRegex("RequestVote[^\n]*\n?[^\n]*similar\\)"));
   EXPECT_THAT(out, testing::ContainsRegex("promises that \\{r[^\n]*CanProgress"));
 }
 
@@ -137,14 +123,14 @@ TEST(FindingText, SaysShortestOnlyWhereShrinkingEnded) {
 TEST(FindingText, SaysWhereTheRestIs) {
   const std::string hunt = "abd --defect phases-confused";
   const std::string whole = HuntOfDefect(hunt + " --whole").out;
-  ASSERT_GT(RowsOfFinding(whole), 60u);
-  EXPECT_THAT(HuntOfDefect(hunt).out, testing::HasSubstr("Truncated:   --whole prints the rest\n"));
+  EXPECT_THAT(HuntOfDefect(hunt).out,
+              testing::ContainsRegex("Not shown: [^\n]* --whole has them, and all fields"));
   const std::string kept = HuntOfDefect(hunt + " --out " + NewFolder() + "/hunt").out;
-  EXPECT_LE(RowsOfFinding(kept), 60u);
   std::smatch file;
-  ASSERT_TRUE(std::regex_search(kept, file, std::regex("the rest is in (.*)\n")));
-  EXPECT_THAT(TextOf(file[1].str()),
-              testing::HasSubstr(PartOf(whole.substr(whole.find("Steps that")), "Steps", "\n\n")));
+  ASSERT_TRUE(std::regex_search(kept, file, std::regex(" (/.*) has them")));
+  const std::string table = PartOf(whole, "    step ", " steps.\n");
+  ASSERT_NE(table, "");
+  EXPECT_THAT(TextOf(file[1].str()), testing::HasSubstr(table));
 }
 
 TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
@@ -153,9 +139,110 @@ TEST(FindingText, ShowsTheStepWhoseWritesACrashLoses) {
   ASSERT_TRUE(
       std::regex_search(out, lost, std::regex("crashes.* loses the writes of steps? ([0-9]+)")))
       << out;
-  EXPECT_THAT(
-      out, testing::ContainsRegex("\n +" + lost[1].str() + " [^\n]*\n?[^\n]*writes[ \n]+\\(term"));
+  EXPECT_THAT(out, testing::ContainsRegex("\n[ !]+" + lost[1].str() +
+                                          " [^\n]*(\n     +[^\n]*)?(\n     +[^\n]*)?writes term"));
 }
+
+// The sum of the numbers that the first group of `pattern` matches.
+std::uint64_t SumOf(const std::string& text, const std::string& pattern) {
+  std::uint64_t sum = 0;
+  const std::regex regex(pattern);
+  for (std::sregex_iterator at(text.begin(), text.end(), regex), end; at != end; ++at)
+    sum += std::stoull(std::regex_replace((*at)[1].str(), std::regex(","), ""));
+  return sum;
+}
+
+// What a printed timeline has, read from its text alone.
+struct Printed {
+  explicit Printed(const std::string& out) {
+    const std::regex row("^  ([ !x]) +([0-9]+) +([0-9.]+ )?[rc][0-9]+ .*");
+    const std::regex loss(".* lost \\(([a-z ]+)\\): [rc][0-9]+->(.*?)( \\(.* similar\\))?");
+    const std::regex delayed(".*, (early|late|duplicate|delayed)\\b.*");
+    std::istringstream lines(PartOf(out, "    step ", "\n\n"));
+    std::smatch match;
+    for (std::string line; std::getline(lines, line);) {
+      if (std::regex_match(line, match, row) && line.find(" crashes") == std::string::npos) {
+        steps.push_back(std::stoull(match[2]));
+        faults += std::regex_match(line, delayed) ? 1U : 0U;
+      } else if (std::regex_match(line, match, loss)) {
+        const std::string receivers = match[2];
+        const auto count = 1 + static_cast<std::uint64_t>(std::ranges::count(receivers, ' '));
+        losses += count;
+        faults += count;
+      } else if (line.starts_with("  !")) {
+        ++faults;
+        crashes += line.find(" crashes") != std::string::npos ? 1U : 0U;
+      } else if (line.starts_with("     ...")) {
+        steps_in_gaps += SumOf(line, "([0-9,]+) steps?\\b");
+        faults_in_gaps += SumOf(line, "([0-9,]+) faults?\\b");
+      } else if (line.starts_with("  Not shown")) {
+        routine = SumOf(line, "([0-9,]+) boot");
+        counted_steps = routine + SumOf(line, "([0-9,]+) [a-z]+ step");
+        counted_faults = SumOf(line, "([0-9,]+) similar fault");
+      }
+    }
+  }
+
+  std::vector<std::uint64_t> steps;
+  std::uint64_t faults = 0;
+  std::uint64_t losses = 0;
+  std::uint64_t crashes = 0;
+  std::uint64_t steps_in_gaps = 0;
+  std::uint64_t faults_in_gaps = 0;
+  std::uint64_t routine = 0;
+  std::uint64_t counted_steps = 0;
+  std::uint64_t counted_faults = 0;
+};
+
+class AccountingTest : public testing::TestWithParam<const char*> {};
+
+// The trace of the same run says what there is to show.
+TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
+  const std::string trace = NewFolder() + "/run.jsonl";
+  const std::string options = std::string(" --events 300 --protocol ") + GetParam();
+  int failing = 0;
+  std::uint64_t folded = 0;
+  std::uint64_t all_losses = 0;
+  for (int seed = 1; seed <= 400 && failing < 8; ++seed) {
+    const std::string replay = "replay " + std::to_string(seed) + options;
+    const Result brief = Stampede(replay);
+    if (brief.code != 1) continue;
+    ++failing;
+    const Printed whole(Stampede(replay + " --whole --trace " + trace).out);
+    std::vector<std::uint64_t> steps;
+    std::uint64_t losses = 0;
+    std::uint64_t restarts = 0;
+    std::istringstream lines(TextOf(trace));
+    for (std::string line; std::getline(lines, line);) {
+      const Json event = *ParseJson(line);
+      if (event.contains("effects")) steps.push_back(event["step"]);
+      losses += event.contains("lost") || event.contains("drop") ? 1U : 0U;
+      const std::string name = event.value("name", "");
+      restarts += name.starts_with("boot#") && !name.starts_with("boot#1 ") ? 1U : 0U;
+    }
+    EXPECT_EQ(whole.steps, steps) << replay;
+    EXPECT_EQ(whole.losses, losses) << replay;
+    EXPECT_GE(whole.crashes, restarts) << replay;
+
+    const Printed shown(brief.out);
+    EXPECT_EQ(shown.steps.size() + shown.counted_steps, steps.size()) << replay;
+    EXPECT_EQ(shown.faults + shown.counted_faults, whole.faults) << replay;
+    EXPECT_EQ(shown.crashes, whole.crashes) << replay;
+    // Only boots and syncs are left out without a mark at their place.
+    EXPECT_GE(shown.steps_in_gaps + shown.routine, shown.counted_steps) << replay;
+    EXPECT_EQ(shown.faults_in_gaps, shown.counted_faults) << replay;
+    folded += shown.steps_in_gaps;
+    all_losses += losses;
+  }
+  EXPECT_GE(failing, 3);
+  EXPECT_GT(folded, 0U);
+  EXPECT_GT(all_losses, 0U);
+}
+
+INSTANTIATE_TEST_SUITE_P(Shipped, AccountingTest,
+                         testing::Values("vsr --defect stale-read", "vsr --defect never-catches-up",
+                                         "raft --defect acknowledges-whole-log",
+                                         "abd --defect restarts-empty"));
 
 TEST(ShrunkScenario, HoldsASyncThatMustBeUnderWay) {
   const Json scenario = ScenarioOfDefect("raft --defect acknowledges-before-write", 5);

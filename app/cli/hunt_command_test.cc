@@ -126,7 +126,7 @@ TEST(HuntCommand, AFindingCanBeReplayedByItsSeedAndByItsTrace) {
   const Result hunt = Stampede("hunt --defect start-view-keeps-tail --seed 4 --out " + folder);
   EXPECT_EQ(hunt.code, 1);
   EXPECT_THAT(hunt.out, HasSubstr("VIOLATION log-match"));
-  EXPECT_THAT(hunt.out, HasSubstr("A scenario that fails like this (the shortest found):"));
+  EXPECT_THAT(hunt.out, HasSubstr(" actions (the shortest found). --whole prints it."));
   const std::string marker = ": stampede ";
   const std::size_t at = hunt.out.find(marker, hunt.out.find("Origin:"));
   ASSERT_NE(at, std::string::npos);

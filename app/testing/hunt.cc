@@ -140,7 +140,7 @@ std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   for (FindingReport finding : hunt->findings) {
     if (!finding.scenario_file.empty())
       finding.save_command = "<your protocol's executable> save " + finding.scenario_file;
-    text += ShowFinding(finding) + "\n";
+    text += ShowFindingOnScreen(finding, {}, "`replay --whole`") + "\n";
   }
   if (!hunt->nondeterministic.empty() &&
       hunt->nondeterministic.front().where == RepeatedIn::kSecondOpinion) {

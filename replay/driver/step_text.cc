@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "stampede/core/internal/time_text.h"
+#include "stampede/sim/check_marks.h"
 #include "stampede/sim/line_kind.h"
 #include "stampede/sim/names.h"
 
@@ -104,23 +105,22 @@ std::string StepText::Show(const StepView& step) const {
   std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", std::to_string(step.step).c_str(),
                 ShowMilliseconds(step.at).c_str(), step.node.ToString().c_str());
   std::string line = head + ShowInputName(step.cause.packed_name, vocabulary);
-  if (step.input == InputKind::kReceive) {
-    // The input's name already has the type, so strip it. A custom ToString() may omit the type.
-    std::string message = values_.ShowInput(nodes_);
-    const std::string_view type =
-        vocabulary.messages[MessageName::Unpack(step.cause.packed_name).type];
-    if (message.starts_with(type)) message.erase(0, type.size());
-    line += " " + message;
-  } else if (step.input == InputKind::kInvoke) {
-    line += " " + values_.ShowInput(nodes_);
-  } else if (step.input == InputKind::kExpire) {
-    if (const std::string value = TimerValue(); !value.empty()) line += " " + value;
-  }
+  if (const std::string input = Input(step); !input.empty()) line += " " + input;
   if (const std::string done = ShowEffects(step); !done.empty()) line += "  =>  " + done;
   for (const std::string& text : log_) {
     line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " + Untagged(text);
   }
   return nodes_.layout().WithNames(line);
+}
+
+std::string StepText::Input(const StepView& step) const {
+  if (step.input == InputKind::kBoot || step.input == InputKind::kSynced) return "";
+  std::string text = values_.ShowInput(nodes_);
+  if (step.input != InputKind::kReceive) return text;
+  // A custom ToString() may omit the type.
+  const std::string_view type =
+      nodes_.facts().vocabulary.messages[MessageName::Unpack(step.cause.packed_name).type];
+  return text.starts_with(type) ? text.substr(type.size()) : text;
 }
 
 std::string StepText::ShowEffects(const StepView& step) const {
@@ -152,7 +152,9 @@ std::string StepText::ShowEffects(const StepView& step) const {
       add(std::string(type) + (overtakes ? " at once to " : " to ") + effect.to.ToString());
     }
   }
-  for (const std::uint8_t mark : step.marks) add(std::string(facts.marks[mark]));
+  for (const std::uint8_t mark : step.marks) {
+    if (!IsMarkOfCheck(facts.marks[mark])) add(std::string(facts.marks[mark]));
+  }
   if (step.crashed) add("crashes");
   return done;
 }

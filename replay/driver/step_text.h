@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_REPLAY_DRIVER_STEP_TEXT_H_
 #define STAMPEDE_REPLAY_DRIVER_STEP_TEXT_H_
 
+#include <cstddef>
 #include <span>
 #include <string>
 
@@ -28,9 +29,14 @@ class StepText final : public StepView::Text {
   bool has_files() const override { return nodes_.facts().has_files; }
   std::span<const std::string> log() const override { return log_; }
 
- private:
+  // The content of the message or timer without its type, or the operation.
+  std::string Input(const StepView& step) const;
+  // The result that the step's effect of this index returns.
+  std::string Answer(std::size_t effect) const { return values_.ShowAnswer(nodes_, effect); }
+  // Its sends, writes, syncs, answers and marks.
   std::string ShowEffects(const StepView& step) const;
 
+ private:
   const AnyValues& values_;
   const AnyNodes& nodes_;
   const std::span<const std::string> log_;

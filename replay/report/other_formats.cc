@@ -193,14 +193,12 @@ std::string MermaidDiagram(const RecordedRun& run, const std::vector<std::uint64
           NoteOver(happened.node->ToString(), ShowMilliseconds(happened.at) + ": " + happened.text);
     }
     const std::string node = step.node.ToString();
-    const std::size_t arrow = step.text.find("  =>  ");
-    const std::string does = arrow == std::string::npos ? "" : step.text.substr(arrow + 6);
     if (step.input == InputKind::kReceive && step.message >= 0) {
       const Message& message = run.messages[static_cast<std::size_t>(step.message)];
       out += "  " + message.name.from.ToString() + "->>" + node + ": " +
              Escaped(step.name.substr(0, step.name.find(' '))) + "\n";
     } else if (step.input == InputKind::kInvoke || step.input == InputKind::kExpire) {
-      out += NoteOver(node, step.text.substr(0, arrow));
+      out += NoteOver(node, step.input_text);
     }
     for (const std::size_t mark : step.marks) out += NoteOver(node, run.marks[mark]);
     for (const Message* message : lost[number]) {

@@ -131,6 +131,33 @@ Json NotesOf(const RecordedRun& run) {
   return list;
 }
 
+Json TimelineOf(const Timeline& timeline) {
+  Json rows = Json::array();
+  for (const Row& row : BriefRows(timeline)) {
+    rows.push_back({{"kind", EnumName(row.kind)},
+                    {"step", row.step},
+                    {"at", row.at.microseconds()},
+                    {"node", row.node},
+                    {"event", row.brief.event},
+                    {"state", row.brief.state},
+                    {"unchanged", row.brief.unchanged},
+                    {"log", row.brief.log},
+                    {"fault", row.faults > 0 && row.kind != RowKind::kGap},
+                    {"violation", row.is_violation}});
+  }
+  Json operations = Json::array();
+  for (const Row& row : timeline.rows) {
+    if (row.kind == RowKind::kOperation) operations.push_back({row.step, row.brief.event});
+  }
+  return {{"rows", rows},
+          {"operations", operations},
+          {"notes", timeline.notes},
+          {"differences", timeline.differences},
+          {"omitted", CountOmitted(timeline)},
+          {"loops", timeline.has_loop},
+          {"binaries", timeline.opaque_steps > 0}};
+}
+
 Json ViolationOf(const RecordedRun& run) {
   if (!run.outcome.violation.has_value()) return nullptr;
   const Violation& violation = *run.outcome.violation;
@@ -225,10 +252,7 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
   AddMessages(run, object.Raw("messages"));
   object.Add("spans", SpansOf(run));
   object.Add("moments", NotesOf(run));
-  Json told = Json::array();
-  for (const ToldLine& line : run.told)
-    told.push_back({{"step", line.step}, {"text", line.text}, {"worth", line.worth}});
-  object.Add("told", told);
+  object.Add("timeline", TimelineOf(run.timeline));
   object.Add("violation", ViolationOf(run));
   object.Add("scenario", ScenarioOf(run));
   object.Add("ended", EnumName(run.outcome.ending));

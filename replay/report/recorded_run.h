@@ -18,6 +18,7 @@
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/report/internal/line_chooser.h"
+#include "stampede/replay/report/internal/timeline.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_control.h"
@@ -41,6 +42,7 @@ struct Step {
   // log, as object fields without the braces. `state` has the changes (see StateChanges).
   std::string detail;
   std::string state;
+  std::string input_text = {};  // the start of `text`: the input with its content
 };
 
 enum class MessageEnd : std::uint8_t {
@@ -148,6 +150,7 @@ struct RecordedRun {
   Vocabulary vocabulary = {};                // REQUIRES: the protocol's driver outlives this
   // By invariant: the first step after which it had checked something. Absent if it never did.
   std::map<std::string, std::uint64_t> checked_from = {};
+  Timeline timeline = {};
 };
 
 }  // namespace stampede::report

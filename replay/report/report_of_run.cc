@@ -21,8 +21,9 @@ absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::ui
       absl::OutOfRangeError("the run has more than " + std::to_string(most) + " steps");
   ReportedRun kept;
   std::uint64_t details_from = 1;
+  std::uint64_t steps = 0;  // not known yet
   for (bool is_first = true;; is_first = false) {
-    ReportRecorder recorder(details_from);
+    ReportRecorder recorder(details_from, steps);
     scenario::Scenario scenario;
     RunOutputs outputs;
     outputs.scenario = &scenario;
@@ -40,6 +41,7 @@ absl::StatusOr<ReportedRun> Keep(F&& make, const Vocabulary& vocabulary, std::ui
       const absl::StatusOr<RunOutcome> whole = make(unobserved);
       if (!whole.ok()) return whole.status();
       if (whole->steps > most) return too_long;
+      steps = whole->steps;
       if (whole->steps >= kMostDetails + kStepsInBlock)
         details_from = whole->steps - kMostDetails + 1;
       continue;

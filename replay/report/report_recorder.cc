@@ -8,9 +8,11 @@
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/driver/protocol_run.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/facts.h"
+#include "stampede/replay/report/internal/timeline_recorder.h"
 #include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/plain_words.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -61,10 +63,11 @@ struct ReportRecorder::States {
   std::map<NodeId, Known> of;
 };
 
-ReportRecorder::ReportRecorder(std::uint64_t details_from)
+ReportRecorder::ReportRecorder(std::uint64_t details_from, std::uint64_t steps)
     // Round down to the start of a block, because each block begins with complete states.
     : details_from_(details_from - (details_from - 1) % kStepsInBlock),
-      states_(std::make_unique<States>()) {}
+      states_(std::make_unique<States>()),
+      timeline_(std::make_unique<TimelineRecorder>(steps)) {}
 
 ReportRecorder::~ReportRecorder() = default;
 
@@ -79,6 +82,12 @@ void ReportRecorder::OnBegin(const ProtocolDriver& protocol, const RunSpec& spec
   run_.invariants = protocol.invariants();
   run_.facts = FactsOf(protocol, spec);
   run_.details_from = details_from_;
+  timeline_->OnBegin(protocol, spec);
+}
+
+void ReportRecorder::OnRun(const AnyRun& run) {
+  any_run_ = &run;
+  timeline_->OnRun(run);
 }
 
 Time ReportRecorder::now() const {
@@ -98,42 +107,35 @@ void ReportRecorder::OnStep(const StepView& view) {
   step.node = view.node;
   step.input = view.input;
   step.name = ShowInputName(view.cause.packed_name, run_.vocabulary);
-  step.because = view.cause.step;
+  const std::uint64_t sync_cause = causes_.OnStep(view);
+  step.because = sync_cause != 0 ? sync_cause : view.cause.step;
   step.crashed = view.crashed;
   step.marks.assign(view.marks.begin(), view.marks.end());
-  if (view.input == InputKind::kBoot) {
-    // Messages that had not left the node before its crash are never sent.
-    std::erase_if(leaving_,
-                  [&](const auto& entry) { return std::get<0>(entry.first) == view.node; });
-    ComeUp(view.node, view.at);
-  }
+  if (view.input == InputKind::kBoot) ComeUp(view.node, view.at);
   if (view.input == InputKind::kReceive) {
     if (const auto found = under_way_.find(view.cause.packed_name); found != under_way_.end()) {
       Message& message = run_.messages[found->second];
       step.message = static_cast<std::ptrdiff_t>(found->second);
+      step.because = message.sent_in;
       message.received = number;
       message.ended = view.at;
       message.end = MessageEnd::kReceived;
       under_way_.erase(found);
     }
   }
-  for (const EffectView& effect : view.effects) {
-    step.wrote = step.wrote || effect.kind == EffectKind::kWrite;
-    if (effect.kind == EffectKind::kSend) {
-      leaving_[{view.node, effect.to, effect.type}].push_back(number);
-    }
-  }
-  step.text = view.Show();
-  step.name = run_.spec.layout(run_.vocabulary).WithNames(step.name);
-  if (const std::size_t at = step.text.find(step.name); at != std::string::npos) {
-    step.text.erase(0, at);
-  }
-  step.text = step.text.substr(0, step.text.find('\n'));
+  step.wrote = std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0;
+  const ClusterLayout layout = run_.spec.layout(run_.vocabulary);
+  const auto& text = dynamic_cast<const internal::StepText&>(*view.text);
+  const std::string input = text.Input(view);
+  const std::string done = text.ShowEffects(view);
+  step.input_text = layout.WithNames(step.name + (input.empty() ? "" : " " + input));
+  step.text = step.input_text + (done.empty() ? "" : "  =>  " + layout.WithNames(done));
+  step.name = layout.WithNames(step.name);
   if (!view.node.is_client() && any_run_ != nullptr) {
     step.summary = any_run_->summaries()[view.node.index()];
   }
   AddOperations(view);
-  if (StepsAreOpaque(run_.vocabulary)) chooser_.OnStep(view);
+  timeline_->OnStep(view);
   if (number >= details_from_) AddDetails(view, step);
   if (number == 1 && any_run_ != nullptr) hides_state_ = HidesState(*any_run_);
   step.changed |= hides_state_;
@@ -223,11 +225,8 @@ void ReportRecorder::OnSent(const MessageName& name, const MessageFault& fault, 
   message.ended = arrival;
   message.delay = fault.delay;
   message.held = fault.hold;
-  const auto leaving = leaving_.find({name.from, name.to, name.type});
-  if (leaving != leaving_.end() && !leaving->second.empty()) {
-    message.sent_in = leaving->second.front();
-    leaving->second.erase(leaving->second.begin());
-  }
+  message.sent_in = causes_.OnSent(name);
+  timeline_->OnSent(name, fault, arrival);
   const auto add = [this](const Message& one) {
     under_way_[one.name.Packed()] = run_.messages.size();
     run_.messages.push_back(one);
@@ -250,6 +249,11 @@ std::string ReportRecorder::Show(const MessageName& name) const {
 }
 
 void ReportRecorder::OnLost(const MessageName& name, Loss why) {
+  timeline_->OnLost(name, why);
+  NoteLost(name, why);
+}
+
+void ReportRecorder::NoteLost(const MessageName& name, Loss why) {
   Message* message = Find(name);
   if (message == nullptr) return;
   message->ended = now();
@@ -267,6 +271,7 @@ void ReportRecorder::OnReleased(const MessageName& name, const ReleasePoint&) {
 }
 
 void ReportRecorder::OnWindow(std::uint64_t window, const FaultState& faults) {
+  timeline_->OnWindow(window, faults);
   SetFaults(Time() + run_.spec.settings.window * static_cast<std::int64_t>(window), faults);
 }
 
@@ -320,10 +325,12 @@ void ReportRecorder::ComeUp(NodeId node, Time at) {
 }
 
 void ReportRecorder::OnCrash(const CrashPoint& crash) {
+  timeline_->OnCrash(crash);
   GoDown(crash.node, now(), crash.loss, crash.down);
 }
 
 void ReportRecorder::OnHeal(const FaultState& lasting) {
+  timeline_->OnHeal(lasting);
   run_.healed_after = run_.steps.size();
   Close(faults_.Clear(), now());
   SetFaults(now(), lasting);
@@ -332,6 +339,7 @@ void ReportRecorder::OnHeal(const FaultState& lasting) {
 }
 
 void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
+  timeline_->OnCommand(command, at);
   if (const auto* fire = std::get_if<FireTimer>(&command)) {
     const std::string& name = run_.timers[fire->timer];
     const std::string node = fire->node.ToString();
@@ -345,7 +353,7 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
     Note(at, "release", std::nullopt, Show(release->message) + " is released");
   } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
     Note(at, "drop", std::nullopt, Show(drop->message) + " is dropped");
-    OnLost(drop->message, Loss::kDropped);
+    NoteLost(drop->message, Loss::kDropped);
   } else if (const auto* crash = std::get_if<CrashNode>(&command)) {
     if (any_run_ != nullptr && any_run_->IsUp(crash->node)) {
       GoDown(crash->node, at, crash->loss, crash->down);
@@ -362,8 +370,10 @@ void ReportRecorder::OnCommand(const stampede::Command& command, Time at) {
 void ReportRecorder::OnEnd(const RunOutcome& outcome) {
   run_.outcome = outcome;
   NoteChecks();
-  run_.told = chooser_.Choose(outcome.violation, {run_.spec.replicas, run_.spec.clients});
-  run_.hosts = chooser_.Hosts();
+  timeline_->OnEnd(outcome);
+  run_.timeline = timeline_->Take().timeline;
+  run_.told = timeline_->lines().Ranked(outcome.violation, {run_.spec.replicas, run_.spec.clients});
+  run_.hosts = timeline_->lines().Hosts();
   Close(faults_.Clear(), std::nullopt);
   for (auto& [node, span] : down_) run_.spans.push_back(std::move(span));
   down_.clear();

@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/report/internal/step_causes.h"
 #include "stampede/replay/report/recorded_run.h"
 #include "stampede/sim/faults/fault_spans.h"
 
@@ -20,17 +20,20 @@ namespace stampede::report {
 // The number of steps in a block of details; see data.ts.
 inline constexpr std::uint64_t kStepsInBlock = 256;
 
+class TimelineRecorder;
+
 class ReportRecorder final : public WholeRunObserver {
  public:
-  // Details and states are kept from this step on.
-  explicit ReportRecorder(std::uint64_t details_from = 1);
+  // Details and states are kept from step `details_from` on. `steps` is the length of the run, if
+  // it is known.
+  explicit ReportRecorder(std::uint64_t details_from = 1, std::uint64_t steps = 0);
   ~ReportRecorder() override;
 
   // The run, once it has ended.
   RecordedRun Take() { return std::move(run_); }
 
   void OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) override;
-  void OnRun(const AnyRun& run) override { any_run_ = &run; }
+  void OnRun(const AnyRun& run) override;
   void OnEnd(const RunOutcome& outcome) override;
 
   void OnStep(const StepView& view) override;
@@ -52,6 +55,7 @@ class ReportRecorder final : public WholeRunObserver {
   void GoDown(NodeId node, Time at, DiskLoss loss, Duration down);
   void ComeUp(NodeId node, Time at);
   void AddDetails(const StepView& view, Step& step);
+  void NoteLost(const MessageName& name, Loss why);
   void NoteChecks();
   void NoteEarlyTimer(const StepView& view);
   void AddOperations(const StepView& view);
@@ -63,14 +67,13 @@ class ReportRecorder final : public WholeRunObserver {
   const AnyRun* any_run_ = nullptr;
   std::unique_ptr<States> states_;
   FaultSpans faults_;
-  LineChooser chooser_;
+  std::unique_ptr<TimelineRecorder> timeline_;
+  StepCauses causes_;
   bool hides_state_ = false;
   std::map<NodeId, Duration> jumps_;  // of the latest note about clocks
   std::size_t note_of_jumps_ = 0;
   std::map<NodeId, Span> down_;
-  std::map<std::uint64_t, std::size_t> under_way_;  // by packed name
-  // The sending step of each message that has not left yet, by link and type. They leave in order.
-  std::map<std::tuple<NodeId, NodeId, std::uint8_t>, std::vector<std::uint64_t>> leaving_;
+  std::map<std::uint64_t, std::size_t> under_way_;    // by packed name
   std::map<NodeId, std::vector<std::size_t>> asked_;  // indices in run_.operations, in order
 };
 

@@ -61,11 +61,11 @@ for (const [title, group] of groups) {
     await page.close();
   });
 
-  test(`${title}: the violation is whole and in view`, async () => {
+  test(`${title}: the name of the violation is whole and in view`, async () => {
     for (const options of [{}, phone]) {
       const page = await browser.open(html(data, blocks), options);
       const label = page.locator('.diagram .violation');
-      assert.deepEqual(await label.allInnerTexts(), [`\u2717 ${run.violation.invariant}: ${run.violation.summary}`]);
+      assert.deepEqual(await label.allInnerTexts(), [`\u2717 ${run.violation.invariant}`]);
       assert.ok(await label.evaluate((text) => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight));
       assert.ok(await inView(label, page.locator('.diagram')));
       assert.ok(await inView(page.locator('.diagram .marker.guilty'), page.locator('.diagram')));

@@ -30,10 +30,10 @@ function reportOf(...words) {
 }
 
 const findings = [
-  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 receives Prepare#1 from r2: it goes from term 0 to 2 and truncates its log from 1 to 0 and loses committed entry 1/],
-  ['the recovery loss', 'vsr/recovery-forgets-promise-to-the-end', 'log-agreement', /r1 executed a different operation at log index 1 than r0/],
-  ['a read inversion', 'abd/new-old-inversion', 'linearizability', /c2 requests/],
-  ['a liveness finding', 'vsr/partial-partition-quorum-loss', 'progress', /still without an answer 10s of virtual time after all but lasting faults ended/],
+  ['the state-transfer loss', 'vsr/transfer-truncates-log-to-the-end', 'log-agreement', /r1 Prepare.* from r2.*\n.*view 2.*log\.size 1 -> 0/],
+  ['the recovery loss', 'vsr/recovery-forgets-promise-to-the-end', 'log-agreement', /r1 restart/],
+  ['a read inversion', 'abd/new-old-inversion', 'linearizability', /c2 .* returns /],
+  ['a liveness finding', 'vsr/partial-partition-quorum-loss', 'progress', /These steps repeat until the run ends/],
 ];
 for (const [title, name, invariant, tells] of findings) {
   test(title, async () => {
@@ -46,7 +46,7 @@ for (const [title, name, invariant, tells] of findings) {
     assert.notEqual(await page.locator('.place').innerText(), last);
     await page.keyboard.press('g');
     await page.locator('.invariants').waitFor();
-    await page.keyboard.press('w');
+    if (invariant !== 'progress') await page.keyboard.press('w'); // a stuck run opens so
     assert.match(await page.locator('[aria-pressed=true]', {hasText: 'Why'}).innerText(), /of \d+ steps/);
     assert.deepEqual(page.complaints, []);
     await page.close();
@@ -109,6 +109,30 @@ test('a finding of binaries opens on its chosen lines', async () => {
   await page.close();
 });
 
+test('the page has the rows that the terminal prints, and the headline once', async () => {
+  const file = scenario('abd/new-old-inversion');
+  const terminal = spawnSync(command, ['replay', file], {encoding: 'utf8'}).stdout;
+  const page = await browser.open(reportOf(file));
+  const rows = await page.locator('.story .what').allInnerTexts();
+  const words = (text) => text.replace(/\s+/g, ' ').trim();
+  assert.ok(rows.length > 5);
+  // The terminal wraps the cells of a row side by side, so only their starts are in one piece.
+  const starts = terminal.split('\n').filter((line) => /^  [ !x] +(\d+ |\.\.\. )|^  ! /.test(line));
+  const events = rows.map((row) => words(row.split('\n')[0]).slice(0, 24));
+  assert.deepEqual(events.filter((event) => !words(terminal).includes(event)), []);
+  assert.ok(rows.length >= starts.length, `${rows.length} rows, ${starts.length} in the terminal`);
+  const headline = terminal.split('\n')[1].trim();
+  assert.equal((await page.locator('body').innerText()).split(headline).length, 2, headline);
+  await page.close();
+});
+
+test('the diagram of a stuck run opens without the repetitions of its loop', async () => {
+  const page = await browser.open(reportOf(scenario('vsr/partial-partition-quorum-loss')));
+  const [, shown, all] = (await page.locator('[aria-pressed=true]', {hasText: 'Why'}).innerText()).match(/(\d+) of (\d+) steps/);
+  assert.ok(2 * Number(shown) < Number(all), `${shown} of ${all}`);
+  await page.close();
+});
+
 test('with the defect and without', async () => {
   const page = await browser.open(reportOf(scenario('vsr/transfer-truncates-log-to-the-end'), '--without-defect'));
   const text = await page.locator('body').innerText();
@@ -152,7 +176,7 @@ test('a cycle of transactions, with its inferred orders', async () => {
 
 test('a random walk shows early timers, and its notes stay beside their steps', async () => {
   const page = await browser.open(reportOf('6315769506026197127', '--defect', 'transfer-truncates-log'));
-  assert.match(await page.locator('.story-panel').innerText(), /fires early/);
+  assert.match(await page.locator('.story-panel').innerText(), /timer, early/);
   const notes = await page.locator('.note').evaluateAll((all) =>
     all.map((note) => {
       const row = document.querySelector(`.row[data-step="${note.dataset.step}"]`) ?? note;

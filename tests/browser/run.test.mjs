@@ -20,8 +20,9 @@ test('opens at the guilty step, with the story beside it', async () => {
   assert.equal(await place(page), `step ${steps.guilty} of ${data.runs[0].steps.at.length}`);
   const story = await page.locator('.story-panel').innerText();
   assert.match(story, /Three replicas \(r0, r1 and r2\) run Viewstamped Replication for two clients/);
-  assert.match(story, /The view timer of r2 fires 50 ms after it was set: it heard nothing from other replicas meanwhile, and is missing Prepare#1 from r0 \(the link r0->r2 is cut\)\. It goes from term 0 to 1/);
-  assert.match(story, /Faults involved: 2\b/);
+  assert.match(story, /r2 view timer, early -> StartViewChange\nview 1\n\| leaves view 0\n…\n3 steps: StartViewChange/);
+  assert.match(story, /Not shown: 3 repeated steps/);
+  assert.equal(await page.locator('.story .fault').count(), 2);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
@@ -100,7 +101,7 @@ test('nodes and message types are hidden; a link to a hidden step shows all agai
   await page.getByLabel('r0').uncheck();
   assert.equal(await page.locator('.head', {hasText: 'r0'}).count(), 0);
   assert.ok((await rows(page)) < all);
-  await page.locator('.story .guilty .link').last().click();
+  await page.getByRole('button', {name: `step ${steps.committed}`, exact: true}).click();
   assert.match(await place(page), new RegExp(`^step ${steps.committed} `));
   assert.equal(await rows(page), all);
   assert.equal(await page.locator('.menu summary', {hasText: 'Nodes'}).innerText(), 'Nodes');
@@ -178,7 +179,7 @@ test('servers that are tested as binaries have the names of their hosts', async 
   const {page: other, blocks: details} = finding();
   const [run] = other.runs;
   run.names.nodes = ['master', 'worker-0', 'worker-1', 'c0', 'c1'];
-  run.told = [{step: steps.guilty, text: 'ERROR the lease is gone', worth: 100}]; // only binaries have such lines
+  run.timeline.binaries = true;
   const page = await browser.open(html(other, details));
   assert.match(await page.locator('.story-panel').innerText(), /on three servers: master \(r0\), worker-0 \(r1\) and worker-1 \(r2\)\./);
   assert.equal(await page.locator('.head', {hasText: 'worker-0'}).locator('small').textContent(), 'r1');
@@ -186,7 +187,7 @@ test('servers that are tested as binaries have the names of their hosts', async 
   await page.close();
 });
 
-test('the faults of the run are listed, and one sentence covers all dropped messages', async () => {
+test('the faults of the run are listed', async () => {
   const {page: other, blocks: details, lost} = finding();
   const {messages} = other.runs[0];
   const dropped = 1; // a fate
@@ -195,7 +196,6 @@ test('the faults of the run are listed, and one sentence covers all dropped mess
   messages.fate[later] = dropped;
   messages.received[later] = 0;
   const page = await browser.open(html(other, details));
-  assert.match(await page.locator('.story-panel').innerText(), /A fault drops Prepare#1 r0->r2, and one more message until 51\.9 ms\./);
   await page.getByRole('tab', {name: 'Reproduce'}).click();
   assert.equal(await page.locator('.rerun section', {hasText: 'Faults in this run'}).locator('p').innerText(), 'cut, clock-jump, drop');
   assert.deepEqual(page.complaints, []);

@@ -22,7 +22,7 @@ export class RunWriter {
       steps: {at: [], node: [], input: [], name: [], because: [], message: [], marks: [], crashed: [], wrote: [], text: [], epoch: [], term: [], role: [], last: [], committed: [], changed: []},
       blocks: {first: 1, size},
       messages: {name: [], type: [], from: [], to: [], sentIn: [], left: [], received: [], ended: [], fate: [], delay: [], held: [], copy: []},
-      spans: [], moments: [], told: [], violation: null, scenario: null, ended: 'done', states: true, statesFrom: 1, healed: 0,
+      spans: [], moments: [], timeline: {rows: [], notes: [], differences: [], omitted: '', operations: [], loops: false, binaries: false}, violation: null, scenario: null, ended: 'done', states: true, statesFrom: 1, healed: 0,
     };
   }
 
@@ -130,6 +130,15 @@ export function finding() {
     past: [1, 2, 3, 4, asked.step, request.step, prepared.step, committed.step, timer.step, joined.step, leads.step, guilty.step],
   };
   run.ended = 'violation';
+  const row = (step, node, event, more = {}) => ({kind: 'step', step, at: 0, node, event, state: [], unchanged: [], log: [], fault: false, violation: false, ...more});
+  run.timeline.rows = [
+    row(asked.step, '', 'begins: cut r0->r2', {kind: 'fault', fault: true}),
+    row(committed.step, 'r0', 'PrepareOk from r1 -> Reply', {state: ['executed 1']}),
+    row(timer.step, 'r2', 'view timer, early -> StartViewChange', {fault: true, state: ['view 1'], log: ['leaves view 0']}),
+    row(joined.step, '', '3 steps: StartViewChange', {kind: 'gap'}),
+    row(guilty.step, 'r2', 'heartbeat timer', {violation: true}),
+  ];
+  run.timeline.omitted = 'Not shown: 3 repeated steps.';
   run.scenario = {
     title: 'A late StartView', why: '',
     text: '{"steps": [{"cut": "r0->r2"}]}',

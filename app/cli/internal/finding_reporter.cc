@@ -68,11 +68,10 @@ std::string FindingReporter::Show(FindingReport report, bool whole) const {
     AddCommands(report);
   }
   if (whole) return ShowFinding(report, StyleOfOutput());
-  return ShowFindingOnScreen(
-      report, StyleOfOutput(),
-      trace.empty() || !report.not_written.empty()
-          ? "--whole prints the rest"
-          : "the rest is in " + trace.substr(0, trace.rfind("trace.jsonl")) + "txt");
+  return ShowFindingOnScreen(report, StyleOfOutput(),
+                             trace.empty() || !report.not_written.empty()
+                                 ? "--whole"
+                                 : trace.substr(0, trace.rfind("trace.jsonl")) + "txt");
 }
 
 std::string ShowOverview(const std::vector<internal::OverviewRow>& rows,

@@ -702,7 +702,7 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
       "Count each fault, mark, message and change of status, and the strategies and repetitions. "
       "With a workload, show messages per operation and latencies");
   command.AddFlag("--whole", options.whole_findings,
-                  "Print findings in full, instead of truncating them to fit a screen");
+                  "Print every step of a finding, with all fields");
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
   command.Add("--shrink-runs", options.shrink_runs, "Shrink each finding in at most N runs");
   command.Add("--shrink-for", options.shrink_for,

@@ -18,7 +18,7 @@
 #include "stampede/replay/compression.h"
 #include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/regression/regression.h"
-#include "stampede/replay/report/internal/causes.h"
+#include "stampede/replay/report/internal/timeline.h"
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"
@@ -294,17 +294,16 @@ class ReplayOutput {
   void Show(const RunOutcome& outcome, const ProtocolDriver& protocol,
             const std::function<void(const RunOutputs&)>& again) {
     report_.outcome = outcome;
-    // The run that tells the causes would stop at each breakpoint once more.
-    if (outcome.violation.has_value() && !IsFatal(outcome.violation->invariant) &&
-        !options_.stop_before.has_value() && internal::TimeInDebuggers().count() == 0) {
-      report_.SetCauses(report::TellCauses(outcome, protocol.vocabulary(), again));
+    // The run that makes the timeline would stop at each breakpoint once more.
+    if (outcome.violation.has_value() && !options_.stop_before.has_value() &&
+        internal::TimeInDebuggers().count() == 0) {
+      report_.SetTimeline(report::TellRun(outcome, again, options_.whole));
     }
     std::cout << states_.text();
     if (outcome.violation.has_value()) {
       report_.rule = RuleOf(outcome.violation->invariant, protocol);
-      std::cout << (options_.whole
-                        ? ShowFinding(report_, StyleOfOutput())
-                        : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole prints the rest"));
+      std::cout << (options_.whole ? ShowFinding(report_, StyleOfOutput())
+                                   : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole"));
     } else {
       ShowEnd();
     }
@@ -556,7 +555,7 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
                   "Write the node's state after each step into the traces");
   command.AddFlag(
       "--whole", options->whole,
-      "Print a finding in full, and write traces with complete values, which jq can read");
+      "Print every step of a finding, and write traces with complete values, which jq can read");
   command.Add("--state", options->state,
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,

@@ -149,7 +149,7 @@ CommandWork RerunCommand(Subcommand& command, const CommandContext& context) {
       .Required();
   command.Add("--defect", options->defect, "Plant this defect in place of the hunt's, or none");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
-  command.AddFlag("--whole", options->whole, "Print the finding in full");
+  command.AddFlag("--whole", options->whole, "Print every step of the finding, with all fields");
   command.AddFlag("--no-shrink", options->no_shrink,
                   "Do not shrink the first run that still fails");
   command.Add("--shrink-runs", options->shrink_runs, "Shrink it in at most N runs");

@@ -261,6 +261,8 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
               "short hunt) or none. The name of a run, such as hunt:17, replays that run");
   command.AddFlag("--verbose", options->verbose,
                   "Also list the steps that were not reached because of an expected violation");
+  command.AddFlag("--whole", options->trace.whole,
+                  "Print every step of a failing run, with all fields");
   options->children.AddTo(command);
   command.Usual({"--format", "--trace", "--search", "--update", "--jobs"});
   command.AddExample("scenarios", "Run all scenarios in a directory tree");

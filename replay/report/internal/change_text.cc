@@ -1,78 +1,301 @@
 #include "stampede/replay/report/internal/change_text.h"
 
 #include <algorithm>
-#include <vector>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/message_text.h"
-#include "stampede/replay/internal/json_difference.h"
-#include "stampede/replay/state_text.h"
+#include "stampede/core/internal/number_text.h"
+#include "stampede/core/json.h"
+#include "stampede/replay/report/json_spans.h"
 
 namespace stampede::report {
 namespace {
 
-using ::stampede::internal::Clipped;
+constexpr std::size_t kShortValue = 26;  // characters
+constexpr std::size_t kShortField = 32;  // with its name
+constexpr char kLongValue[] = "...";
 
-// A change of a table or log, in few words. The step's own line says more than the value written.
-std::string ShowEdit(const Json& edit) {
-  constexpr std::size_t kMaxLength = 36;
-  return Clipped(absl::StrReplaceAll(
-                     JsonLine(edit),
-                     {{"\\\"", ""}, {"\"", ""}, {"{", ""}, {"}", ""}, {":", " "}, {",", ", "}}),
-                 kMaxLength);
+bool IsDigit(char letter) {
+  return absl::ascii_isdigit(static_cast<unsigned char>(letter));
+}
+bool IsLetterOrDigit(char letter) {
+  return absl::ascii_isalnum(static_cast<unsigned char>(letter));
+}
+bool HasParts(std::string_view json) {
+  return json.size() > 2 && (json[0] == '{' || json[0] == '[');
+}
+std::string_view Unquoted(std::string_view json) {
+  return json.substr(1, json.size() - 2);
+}
+
+std::set<std::string> WordsWithDigits(const std::string& text) {
+  std::set<std::string> words;
+  for (const absl::string_view word :
+       absl::StrSplit(text, absl::ByAnyChar(" \n,:;=()[]{}\"'"), absl::SkipEmpty())) {
+    if (word.size() > 1 && std::ranges::any_of(word, IsDigit)) words.emplace(word);
+  }
+  return words;
+}
+
+// The parts of an object or list by key or index, in their order.
+std::vector<std::pair<std::string, std::string_view>> NamedParts(std::string_view json) {
+  std::vector<std::pair<std::string, std::string_view>> named;
+  for (const JsonSpan& part : PartsOfJson(json)) {
+    named.emplace_back(
+        json[0] == '[' ? std::to_string(named.size()) : std::string(Unquoted(part.key)),
+        part.value);
+  }
+  return named;
+}
+
+std::string PathTo(const std::string& parent, const std::string& name) {
+  return parent.empty() ? name : parent + "." + name;
+}
+
+void Compare(const std::string& path, std::string_view before, std::string_view after,
+             std::vector<Change>& changes) {
+  if (before == after) return;
+  const bool is_object = before.starts_with('{') && after.starts_with('{');
+  const bool is_long_list = before.starts_with('[') && after.starts_with('[') &&
+                            std::max(before.size(), after.size()) > kShortValue;
+  if (!is_object && !is_long_list)
+    return changes.push_back({path, std::string(before), std::string(after)});
+  const auto old_parts = NamedParts(before);
+  const auto new_parts = NamedParts(after);
+  // Most parts are equal, and stay where they are.
+  std::map<std::string_view, std::string_view> moved;
+  const auto stays = [&](std::size_t i) {
+    return i < old_parts.size() && i < new_parts.size() && old_parts[i].first == new_parts[i].first;
+  };
+  for (std::size_t i = 0; i < old_parts.size(); ++i) {
+    if (!stays(i)) moved.emplace(old_parts[i].first, old_parts[i].second);
+  }
+  for (std::size_t i = 0; i < new_parts.size(); ++i) {
+    const auto& [name, value] = new_parts[i];
+    std::string_view old = stays(i) ? old_parts[i].second : "";
+    if (const auto found = moved.extract(name)) old = found.mapped();
+    if (old != value) Compare(PathTo(path, name), old, value, changes);
+  }
+  for (const auto& [name, value] : moved)
+    changes.push_back({PathTo(path, std::string(name)), std::string(value), ""});
+}
+
+void AddShortFields(const std::string& path, std::string_view json, std::vector<Change>& fields) {
+  constexpr std::size_t kMaxFields = 60;
+  if (fields.size() >= kMaxFields) return;
+  if (json.starts_with('{') && HasParts(json)) {
+    for (const auto& [name, value] : NamedParts(json))
+      AddShortFields(PathTo(path, name), value, fields);
+  } else if (json.size() <= kShortValue && json != "[]") {
+    fields.push_back({path, "", std::string(json)});
+  }
+}
+
+// Of a long value, only a part that has a tracked value is shown, after its path. It is the last
+// such part, because values follow their keys.
+std::string BriefValue(std::string_view json, const TrackedValues& tracked, std::string& path) {
+  const bool is_tracked = tracked.AreIn(json);
+  if (json.size() <= (is_tracked ? 3 : 2) * kShortValue) {
+    std::string plain = PlainValue(json);
+    if (is_tracked || HasParts(json) || plain.size() <= kShortValue) return plain;
+  }
+  if (!is_tracked) return kLongValue;
+  if (!HasParts(json)) return stampede::internal::Clipped(json, 8 * kShortValue);
+  const auto parts = NamedParts(json);
+  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
+    if (!tracked.AreIn(part->second)) continue;
+    path = PathTo(path, part->first);
+    return BriefValue(part->second, tracked, path);
+  }
+  return kLongValue;
+}
+
+// What a value was is usually in an earlier row. It is repeated if the step takes something back.
+std::string ShowBriefChange(const Change& change, const TrackedValues& tracked) {
+  using stampede::internal::ParseNumber;
+  std::string path = change.path;
+  if (change.after.empty() || (change.after == "null" && !change.before.empty())) {
+    const std::string before = BriefValue(change.before, tracked, path);
+    return absl::StrCat(path, " ", before, change.before == "null" ? " -> absent" : " -> none");
+  }
+  const auto before = ParseNumber<std::int64_t>(change.before);
+  const auto after = ParseNumber<std::int64_t>(change.after);
+  const bool takes_back = (before.has_value() && after.has_value() && *after < *before) ||
+                          (tracked.AreIn(change.before) && !tracked.AreIn(change.after));
+  std::string ignored;
+  const std::string value = BriefValue(change.after, tracked, takes_back ? ignored : path);
+  const std::string old = takes_back ? BriefValue(change.before, tracked, path) + " -> " : "";
+  return absl::StrCat(path, " ", old, value);
+}
+
+// Splits "a 1, b {c 2, d 3}" at its outermost commas.
+std::vector<std::string> SplitFields(std::string_view text) {
+  std::vector<std::string> fields(1);
+  int depth = 0;
+  bool is_in_string = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (!is_in_string && depth == 0 && text.substr(i).starts_with(", ")) {
+      fields.emplace_back();
+      ++i;
+      continue;
+    }
+    const char letter = text[i];
+    fields.back() += letter;
+    if (letter == '"') is_in_string = !is_in_string;
+    if (is_in_string && letter == '\\' && i + 1 < text.size()) fields.back() += text[++i];
+    if (!is_in_string && std::string_view("{[(").find(letter) != std::string_view::npos) ++depth;
+    if (!is_in_string && std::string_view("}])").find(letter) != std::string_view::npos) --depth;
+  }
+  return fields;
 }
 
 }  // namespace
 
-std::string ShowChanges(const std::string& before, const std::string& after, bool is_complete) {
-  constexpr std::size_t kShort = 56;
-  const std::vector<std::string> all =
-      stampede::StateChanges(before, after, is_complete ? 400 : 40, is_complete ? 4'000 : 120);
-  // The short changes are the terms, roles and counters. Elements of lists shift with each
-  // insertion, and "disk.term" only repeats "term".
-  const auto rank = [&all](const std::string& one) {
-    const std::size_t colon = one.find(':');
-    const std::size_t dot = one.find('.');
-    if (colon == std::string::npos ||
-        (dot < colon && std::ranges::count(all, one.substr(dot + 1)) > 0))
-      return 3;
-    return one.size() > kShort ? 2 : int{one.find_first_of("0123456789") < colon};
-  };
-  std::vector<std::string> changes = all;
-  std::ranges::stable_sort(changes, std::less(), rank);
-  if (is_complete) return absl::StrJoin(changes, ", ");
-  for (std::string& one : changes) one = Clipped(one, changes.size() == 1 ? kLineWidth : kShort);
-  return Clipped(absl::StrJoin(changes, ", "), 2 * kLineWidth);
-}
-
-std::string ShowDifference(const std::string& key, const Json& first, const Json& second) {
-  const std::string whole = key + ": " + JsonLine(first) + " | " + JsonLine(second);
-  if (whole.size() <= kLineWidth / 2) return whole;
-  const auto places = FieldDifferences(first, second, 1);
-  if (places.empty()) return Clipped(whole, kLineWidth);
-  return key + absl::StrReplaceAll(places[0].field, {{"/", "."}}) + ": " +
-         Clipped(places[0].first, kLineWidth / 2) + " | " +
-         Clipped(places[0].second, kLineWidth / 2);
-}
-
-std::string ShowWrites(const StepView& view, const RunControl& control) {
-  const Json disk = ParseJson(control.DiskOf(view.node)).value_or(Json());
-  const Json step = ParseJson(view.TraceLine()).value_or(Json::object());
-  std::vector<std::string> edits;
-  for (const Json& effect : step.value("effects", Json::array())) {
-    if (!effect.contains("write")) continue;
-    const Json& write = effect["write"];
-    const bool is_record = write.is_object() && disk.is_object() && !disk.empty() &&
-                           write.size() == disk.size() && write.contains(disk.begin().key());
-    if (is_record) edits.clear();
-    edits.push_back(is_record ? ShowChanges(JsonLine(disk), JsonLine(write), false)
-                              : ShowEdit(write));
+TrackedValues::TrackedValues(const std::string& violation,
+                             const std::vector<std::string>& operations) {
+  std::map<std::string, int> uses;
+  for (const std::string& operation : operations) {
+    for (const std::string& word : WordsWithDigits(operation)) ++uses[word];
   }
-  if (const std::size_t count = edits.size(); count > 2)
-    edits = {edits[0], "and " + std::to_string(count - 1) + " more"};
-  const std::string text = absl::StrJoin(edits, "; ");
-  return "(" + (text.empty() ? "no change" : Clipped(text, kLineWidth)) + ")";
+  for (const std::string& word : WordsWithDigits(violation)) {
+    if (uses[word] == 1 || uses[word] == 2) values_.push_back(word);
+  }
+}
+
+bool TrackedValues::AreIn(std::string_view text) const {
+  return std::ranges::any_of(values_, [text](const std::string& value) {
+    for (std::size_t at = text.find(value); at != text.npos; at = text.find(value, at + 1)) {
+      const std::size_t end = at + value.size();
+      const bool continues_word = at > 0 && IsDigit(value[0]) && IsLetterOrDigit(text[at - 1]);
+      if (!continues_word && (end == text.size() || !IsDigit(text[end]))) return true;
+    }
+    return false;
+  });
+}
+
+bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked) {
+  return std::ranges::any_of(changes, [&tracked](const Change& change) {
+    return tracked.AreIn(change.before) || tracked.AreIn(change.after);
+  });
+}
+
+std::vector<Change> ChangesBetween(std::string_view before, std::string_view after,
+                                   const std::string& path) {
+  std::vector<Change> changes;
+  Compare(path, before, after, changes);
+  return changes;
+}
+
+std::vector<Change> ShortFieldsOf(std::string_view state) {
+  std::vector<Change> fields;
+  AddShortFields("", state, fields);
+  return fields;
+}
+
+std::string PlainValue(std::string_view json) {
+  if (json == "null") return "none";
+  if (json.starts_with('"')) {
+    const std::string_view text = Unquoted(json);
+    const bool is_word = !text.empty() && !IsDigit(text[0]) && text != "none" && text != "true" &&
+                         text != "false" && std::ranges::all_of(text, [](char letter) {
+                           return IsLetterOrDigit(letter) || letter == '-' || letter == '_';
+                         });
+    return std::string(is_word ? text : json);
+  }
+  if (!HasParts(json)) return std::string(json);
+  std::vector<std::string> parts;
+  for (const auto& [name, value] : NamedParts(json))
+    parts.push_back((json[0] == '{' ? name + " " : "") + PlainValue(value));
+  return json[0] + absl::StrJoin(parts, ", ") + json.back();
+}
+
+std::string PlainJson(std::string_view json) {
+  if (!HasParts(json)) return std::string(json);
+  const auto parsed = ParseJson(json);
+  return parsed.ok() ? PlainValue(JsonLine(*parsed)) : std::string(json);
+}
+
+std::string ShowWholeChange(const Change& change) {
+  const auto show = [](const std::string& json) {
+    return json.empty() ? "absent" : PlainValue(json);
+  };
+  return absl::StrCat(change.path, " ", change.before.empty() ? "" : show(change.before) + " -> ",
+                      show(change.after));
+}
+
+std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
+                                          const TrackedValues& tracked, std::size_t width) {
+  std::map<std::string_view, const Change*> by_path;
+  for (const Change& change : changes) by_path[change.path] = &change;
+  // Fields are the terms, roles and counters. The elements of a list shift with each insertion.
+  enum class Rank : std::uint8_t { kTracked, kField, kElement, kLong };
+  std::vector<std::pair<Rank, const Change*>> ranked;
+  for (const Change& change : changes) {
+    // "durable.view" says nothing if "view" has got the same value.
+    const auto twin = by_path.find(std::string_view(change.path).substr(change.path.find('.') + 1));
+    if (twin != by_path.end() && twin->second != &change && twin->second->after == change.after)
+      continue;
+    const bool is_tracked = tracked.AreIn(change.before) || tracked.AreIn(change.after);
+    std::string path = change.path;
+    const bool is_long =
+        !change.after.empty() && BriefValue(change.after, tracked, path) == kLongValue;
+    const bool is_element = std::ranges::any_of(change.path, IsDigit);
+    ranked.emplace_back(is_tracked   ? Rank::kTracked
+                        : is_long    ? Rank::kLong
+                        : is_element ? Rank::kElement
+                                     : Rank::kField,
+                        &change);
+  }
+  std::ranges::stable_sort(ranked, {}, &std::pair<Rank, const Change*>::first);
+  constexpr std::size_t kMaxTracked = 4;
+  std::vector<std::string> items;
+  std::size_t used = 0;
+  for (const auto& [rank, change] : ranked) {
+    const bool has_room = rank == Rank::kLong && change->before.empty() &&
+                          used + PlainValue(change->after).size() <= width;
+    std::string item = has_room ? ShowWholeChange(*change) : ShowBriefChange(*change, tracked);
+    const bool must = items.empty() || (rank == Rank::kTracked && items.size() < kMaxTracked);
+    if (!must && !has_room && (used + item.size() > width || rank == Rank::kLong)) {
+      items.back() += absl::StrCat(" (+", ranked.size() - items.size(), ")");
+      break;
+    }
+    if (rank != Rank::kTracked) used += item.size() + 2;
+    items.push_back(std::move(item));
+  }
+  return items;
+}
+
+std::string AbridgeFields(const std::string& fields, const TrackedValues& tracked,
+                          std::size_t width) {
+  if (fields.size() <= width) return fields;
+  const bool has_braces = fields.starts_with('{') && fields.ends_with('}');
+  std::vector<std::string> parts = SplitFields(has_braces ? Unquoted(fields) : fields);
+  std::size_t size = fields.size();
+  std::vector<std::string*> longest_first;
+  for (std::string& part : parts) longest_first.push_back(&part);
+  std::ranges::stable_sort(longest_first, std::greater(), &std::string::size);
+  for (std::string* part : longest_first) {
+    if (size <= width || part->size() <= kShortField) break;
+    const std::size_t name = part->find(' ');
+    std::string brief =
+        tracked.AreIn(*part) ? stampede::internal::Clipped(*part, 2 * width)
+        : parts.size() == 1 || name > kShortValue
+            ? stampede::internal::Clipped(*part, parts.size() == 1 ? width : kShortValue)
+            : part->substr(0, name) + " ...";
+    if (brief.size() >= part->size()) continue;
+    size -= part->size() - brief.size();
+    *part = std::move(brief);
+  }
+  std::string text = absl::StrJoin(parts, ", ");
+  if (text.size() > 3 * width) text = stampede::internal::Clipped(text, 3 * width);
+  return has_braces ? "{" + text + "}" : text;
 }
 
 }  // namespace stampede::report

@@ -1,24 +1,56 @@
-// Says in one line what a step has changed, and how two states differ.
+// Says in few words what a step has changed, what a message holds, and how two states differ.
 #ifndef STAMPEDE_REPLAY_REPORT_INTERNAL_CHANGE_TEXT_H_
 #define STAMPEDE_REPLAY_REPORT_INTERNAL_CHANGE_TEXT_H_
 
 #include <cstddef>
 #include <string>
-
-#include "stampede/core/json.h"
-#include "stampede/sim/run_control.h"
+#include <string_view>
+#include <vector>
 
 namespace stampede::report {
 
-inline constexpr std::size_t kLineWidth = 130;
+struct Change {
+  std::string path;    // "log.entries.0"
+  std::string before;  // JSON; empty if it is absent
+  std::string after;
+};
 
-// The changes between two states in JSON, the most telling first; "" if there are none. Unless it
-// `is_complete`, long values are cut.
-std::string ShowChanges(const std::string& before, const std::string& after, bool is_complete);
-// A long value shows only the first place where it differs.
-std::string ShowDifference(const std::string& key, const Json& first, const Json& second);
-// What the step writes: of a whole record, where it differs from the one on the disk.
-std::string ShowWrites(const StepView& view, const RunControl& control);
+// The values that a violation is about, such as that of a lost write. They are never abridged.
+class TrackedValues {
+ public:
+  TrackedValues() = default;
+  // Takes the words with a digit that are in `violation`, and in at most two of `operations`. A
+  // word in more of them is a key.
+  TrackedValues(const std::string& violation, const std::vector<std::string>& operations);
+  bool AreIn(std::string_view text) const;
+
+ private:
+  std::vector<std::string> values_;
+};
+
+bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked);
+
+// Both are JSON as JsonLine() writes it. A short list counts as one value.
+std::vector<Change> ChangesBetween(std::string_view before, std::string_view after,
+                                   const std::string& path = "");
+// The short values of a state, as changes from nothing.
+std::vector<Change> ShortFieldsOf(std::string_view state);
+
+// JSON as JsonLine() writes it, with few quotes: {view 1, status normal}.
+std::string PlainValue(std::string_view json);
+// The same for any JSON object or list. Other text is returned as it is.
+std::string PlainJson(std::string_view json);
+
+// "view 0 -> 1"
+std::string ShowWholeChange(const Change& change);
+// "view 1", "log.size 2 -> 0": the most telling first, in about `width` characters. The last item
+// counts those that do not fit, as in "view 1 (+2)".
+std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
+                                          const TrackedValues& tracked, std::size_t width);
+// The text of a message, "{view 1, entries [...]}", in about `width` characters. Its longest fields
+// are abridged first.
+std::string AbridgeFields(const std::string& fields, const TrackedValues& tracked,
+                          std::size_t width);
 
 }  // namespace stampede::report
 

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <numeric>
 #include <set>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/same_finding.h"
@@ -36,7 +34,6 @@ std::set<std::string> NumbersIn(const std::string& text) {
 }
 
 constexpr int kWorthOfError = 160;
-constexpr std::size_t kMaxDrops = 2;  // that get a line
 
 // Programs give their lines no kind, so only their words can rank them.
 int WorthOfOutput(const std::string& text) {
@@ -93,18 +90,8 @@ void LineChooser::OnStep(const StepView& step) {
   }
 }
 
-void LineChooser::OnFault(LineKind kind, const std::string& line) {
-  if (step_ == 0 && kind == LineKind::kHealing) return;
-  // The fault that caused such a loss has its own line. A drop has no other line.
-  if (kind == LineKind::kLostMessage) return;
-  if (kind == LineKind::kDroppedMessage && ++drops_ > kMaxDrops) return;
-  lines_.push_back({step_, {}, std::nullopt, line, kind == LineKind::kCrash ? 210 : 185, kind});
-}
-
-std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violation,
+std::vector<ToldLine> LineChooser::Ranked(const std::optional<Violation>& violation,
                                           const NodeSlots& nodes) const {
-  constexpr std::size_t kMostLines = 100;
-  constexpr std::size_t kLongestLine = 260;
   const NamedInText named =
       violation.has_value() ? NamedIn(*violation, step_, nodes) : NamedInText();
   std::set<std::string> values;
@@ -122,17 +109,9 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
   std::map<std::string, int> times_seen;                                       // on any node
   std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> repeats;  // since `first`
   std::map<std::string, int> times_said;  // by a client, with the same data
-  int faults = 0;
-  std::size_t drops = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     ToldLine& line = lines[i];
-    line.text = stampede::internal::Clipped(line.text, kLongestLine);
-    if (!line.node.has_value()) {
-      line.worth -= 4 * faults++;
-      if (line.kind == LineKind::kDroppedMessage && ++drops == kMaxDrops && drops_ > drops)
-        line.text += " (and " + std::to_string(drops_ - drops) + " more later)";
-      continue;
-    }
+    if (!line.node.has_value()) continue;
     const std::string shape = stampede::internal::WithoutData(line.text);
     const int seen = times_seen[line.node->is_client()
                                     ? shape
@@ -176,16 +155,7 @@ std::vector<ToldLine> LineChooser::Choose(const std::optional<Violation>& violat
     if (WorthOfOutput(line.text) >= kWorthOfError && !std::exchange(has_error, true))
       line.worth = std::max(line.worth, 260);
   }
-
-  std::vector<std::size_t> order(lines.size());
-  std::iota(order.rbegin(), order.rend(), 0);
-  std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) { return lines[i].worth; });
-  order.resize(std::min(order.size(), kMostLines));
-  std::erase_if(order, [&](std::size_t i) { return lines[i].worth <= 0; });
-  std::ranges::sort(order);
-  std::vector<ToldLine> chosen;
-  for (const std::size_t i : order) chosen.push_back(std::move(lines[i]));
-  return chosen;
+  return lines;
 }
 
 std::map<NodeId, std::string> LineChooser::Hosts() const {

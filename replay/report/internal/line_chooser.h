@@ -1,4 +1,4 @@
-// Chooses among the lines that binaries print those that a finding shows. Segments and wake-ups say
+// Ranks the lines that binaries print, for a finding to show the best. Segments and wake-ups say
 // nothing to a reader, and a server may log thousands of lines around its only error.
 #ifndef STAMPEDE_REPLAY_REPORT_INTERNAL_LINE_CHOOSER_H_
 #define STAMPEDE_REPLAY_REPORT_INTERNAL_LINE_CHOOSER_H_
@@ -20,23 +20,21 @@ using stampede::internal::LineKind;
 using stampede::internal::Untagged;
 
 struct ToldLine {
-  std::uint64_t step = 0;  // of a fault: the step before it
+  std::uint64_t step = 0;
   Time at;
-  std::optional<NodeId> node;  // none: a line of StoryWriter, which says its time and node itself
+  std::optional<NodeId> node;
   std::string text;
-  int worth = 0;  // see Causes
+  int worth = 0;  // the lines of most worth are shown
   LineKind kind = LineKind::kOther;
 };
 
 class LineChooser {
  public:
   void OnStep(const StepView& step);
-  void OnFault(LineKind kind, const std::string& line);
 
-  // The most telling lines in their order. One that repeats says how often.
-  std::vector<ToldLine> Choose(const std::optional<Violation>& violation,
+  // All lines in their order, each with its worth. One that repeats says how often.
+  std::vector<ToldLine> Ranked(const std::optional<Violation>& violation,
                                const NodeSlots& nodes) const;
-  std::size_t size() const { return lines_.size(); }
   // All lines of each node, with their times.
   std::map<NodeId, std::string> Logs() const;
   // The host name of each server that has started, such as "worker-0".
@@ -46,7 +44,6 @@ class LineChooser {
   std::vector<ToldLine> lines_;
   std::map<NodeId, ToldLine> latest_write_;
   std::uint64_t step_ = 0;
-  std::size_t drops_ = 0;
 };
 
 }  // namespace stampede::report

@@ -20,10 +20,10 @@ namespace stampede {
 namespace {
 
 // Shrinks `scenario`, the recording of the run that `command` replays. Stores the result, or the
-// reason for a failure, in `report`. Returns the causes of the shrunk run.
-report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
-                         const ShrinkLimits& limits, const std::string& command,
-                         FindingReport& report) {
+// reason for a failure, in `report`. Returns the timeline of the shrunk run.
+report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
+                          const ShrinkLimits& limits, const std::string& command,
+                          FindingReport& report) {
   const auto shrunk = ShrinkWithin(limits, protocol, scenario);
   if (!shrunk.ok()) {
     // The scenario passes, or does not even fit the protocol.
@@ -60,7 +60,7 @@ report::Causes AddShrunk(const scenario::Scenario& scenario, const ProtocolDrive
     if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
   }
   report.shortest = shrunk->shrunk.finished;
-  return {shrunk->causes, shrunk->asides, shrunk->worths, shrunk->logs};
+  return {shrunk->timeline, shrunk->logs, ""};
 }
 
 // Writes NAME.html and NAME.svg. For a run that ends its process, the page stops at the fatal step.
@@ -105,6 +105,15 @@ absl::Status KeepTrace(const SeededRuns& runs, const std::string& command,
 }
 
 }  // namespace
+
+void FindingReport::SetTimeline(report::ToldRun told) {
+  timeline = std::move(told.timeline);
+  causes.clear();
+  if (!told.node_name.empty()) node_name = std::move(told.node_name);
+  if (timeline.rows.empty()) return;
+  for (report::TableLine& line : report::ShowTimeline(timeline, /*whole=*/false, "--whole"))
+    causes.push_back(std::move(line.text));
+}
 
 std::string ReplayMismatch(const RunOutcome& run, const RunOutcome& replayed) {
   const std::string& invariant = run.violation->invariant;
@@ -182,10 +191,10 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   const bool known = finding.outcome.fingerprint != 0;
   if (known && again.fingerprint != finding.outcome.fingerprint) return not_deterministic;
   keep(report.trace_file, traced.ok() ? trace.Close() : traced);
-  report::Causes causes;
+  report::ToldRun told;
   if (std::optional<ShrinkLimits> limits = options.shrink; limits.has_value()) {
     limits->found_by = runs.StrategyOf(seed);
-    causes = AddShrunk(scenario, protocol, *limits, outputs.command, report);
+    told = AddShrunk(scenario, protocol, *limits, outputs.command, report);
   }
   if (!report.mismatch.empty() && !is_fatal &&
       runs.Record(seed, {}).fingerprint != again.fingerprint)
@@ -194,16 +203,14 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     keep(report.trace_file,
          KeepTrace(runs, outputs.command, RunExecutor(options.children), report));
   }
-  if (report.scenario.empty() && !is_fatal && again.violation.has_value()) {
-    causes = report::TellCauses(again, protocol.vocabulary(),
-                                [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
-  }
-  for (const auto& [node, log] : causes.logs) {
+  if (report.scenario.empty() && again.violation.has_value())
+    told = report::TellRun(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
+  for (const auto& [node, log] : told.logs) {
     std::string file = absl::StrCat(name, ".", node, ".log");
     if (writes) keep(file, WriteFile(file, log));
     report.has_logs = writes && !file.empty();
   }
-  report.SetCauses(std::move(causes));
+  report.SetTimeline(std::move(told));
   if (writes && !report.scenario.empty()) {
     report.scenario_file = name + ".json";
     keep(report.scenario_file, WriteFile(report.scenario_file, report.scenario));

@@ -17,7 +17,7 @@
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
-#include "stampede/replay/report/internal/causes.h"
+#include "stampede/replay/report/internal/timeline.h"
 
 namespace stampede {
 
@@ -41,15 +41,16 @@ struct FindingReport {
   std::string rule = {};  // the invariant's claim; empty for an assertion, whose name is its claim
   // How the scenario ends. Its steps, times and nodes are not those of `outcome`.
   std::optional<Violation> scenario_violation = {};
-  bool shortest = false;                 // shrinking came to its end
-  std::vector<std::string> causes = {};  // in place of `last_events`: see report::TellCauses()
+  bool shortest = false;  // shrinking came to its end
+  std::vector<std::string> causes =
+      {};                      // the lines of `timeline`; earlier releases have only these
   std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
-  std::vector<std::uint64_t> asides = {};  // of `causes`
+  std::vector<std::uint64_t> asides = {};  // unused, as is `worths`; earlier releases wrote them
   // See ShrinkReport. Only a report for a corpus has these, and only if it is not provisional.
   std::string story_signature = {};
   std::optional<std::vector<std::string>> needs = {};
-  std::string strategy = {};      // that made the run; empty if not known
-  std::vector<int> worths = {};   // of `causes`
+  std::string strategy = {};  // that made the run; empty if not known
+  std::vector<int> worths = {};
   bool is_small_plan = false;     // see ShrinkReport
   bool has_logs = false;          // they are beside `trace_file`
   std::string save_command = {};  // for display only; it is not stored
@@ -60,13 +61,9 @@ struct FindingReport {
   std::string outline = {};              // see ShrinkReport
   std::string shrunk_command = {};       // replays the shrunk run; like `save_command`, not stored
   std::string mismatch = {};             // see ReplayMismatch()
+  report::Timeline timeline = {};        // in place of `last_events`
 
-  void SetCauses(report::Causes told) {
-    causes = std::move(told.lines);
-    asides = std::move(told.asides);
-    worths = std::move(told.worths);
-    if (!told.node_name.empty()) node_name = std::move(told.node_name);
-  }
+  void SetTimeline(report::ToldRun told);
 
   std::uint64_t size() const { return actions > 0 ? actions : scenario_steps.size(); }
 
@@ -79,7 +76,7 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, faults, path, outline, mismatch)
+                  actions, faults, path, outline, mismatch, timeline)
   STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command)
 };
 
@@ -140,15 +137,14 @@ std::vector<std::string> ScenarioToPaste(const FindingReport& report);
 // The commands that show the report's run again and save it, and then its origin, as lines.
 std::vector<std::string> CommandsOf(const FindingReport& report);
 
-// The report as human-readable text.
+// The report as human-readable text, with all steps and fields.
 std::string ShowFinding(const FindingReport& report, const TextStyle& style = {});
-// As much of that as fits a screen of 120 columns and 60 lines, with a hunt's summary. If anything
-// is left out, a line says so and ends with `rest`, which tells where to find it. The violating
-// step and the scenario's faults are never left out.
+// The same with the brief timeline, whose last line counts what it leaves out. `rest` names where
+// to find that, such as "--whole".
 std::string ShowFindingOnScreen(const FindingReport& report, const TextStyle& style,
                                 const std::string& rest);
-// The lines of that below its summary, without the commands: for the report of a failed test.
-std::vector<std::string> ExplainOnScreen(const FindingReport& report);
+// The lines of either below the summary, without the commands: for the report of a failed test.
+std::vector<std::string> ExplainOnScreen(const FindingReport& report, bool whole = false);
 nlohmann::ordered_json FindingToJson(const FindingReport& report);
 
 }  // namespace stampede

@@ -112,20 +112,18 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
 
 // Repeats the run. Without a violation, the last events say more, unless they are TCP segments.
 std::vector<std::string> Explain(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                                 bool without_defect, const RunOutcome& outcome) {
+                                 bool without_defect, const RunOutcome& outcome, bool whole) {
   const std::optional<Violation>& violation = outcome.violation;
-  if (violation.has_value() ? IsFatal(violation->invariant)
-                            : !StepsAreOpaque(protocol.vocabulary()))
-    return {};
+  if (!violation.has_value() && !whole && !StepsAreOpaque(protocol.vocabulary())) return {};
   if (internal::TimeInDebuggers().count() > 0) return {};  // it would stop at each breakpoint again
   FindingReport report;
   report.outcome = outcome;
-  report.SetCauses(
-      report::TellCauses(outcome, protocol.vocabulary(), [&](const RunOutputs& outputs) {
-        protocol.RunScenario(scenario, without_defect, outputs).status().IgnoreError();
-      }));
+  const auto again = [&](const RunOutputs& outputs) {
+    protocol.RunScenario(scenario, without_defect, outputs).status().IgnoreError();
+  };
+  report.SetTimeline(report::TellRun(outcome, again, whole));
   if (violation.has_value()) report.rule = RuleOf(violation->invariant, protocol);
-  return report.causes.empty() ? std::vector<std::string>() : ExplainOnScreen(report);
+  return report.causes.empty() ? std::vector<std::string>() : ExplainOnScreen(report, whole);
 }
 
 // Makes one run, with its trace and last events, and writes its verdict into `result`.
@@ -167,7 +165,8 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   ++result.runs;
   result.last_events = result.passed() ? LastEvents() : events;
   result.explanation.clear();
-  if (!result.passed()) result.explanation = Explain(protocol, scenario, without_defect, ran.run);
+  if (!result.passed())
+    result.explanation = Explain(protocol, scenario, without_defect, ran.run, trace.whole);
   if (!result.passed() && without_defect) result.variant = "without its defect";
   return attempt;
 }

@@ -70,6 +70,7 @@ struct ScenarioTrace {
   // Returns the command that runs `file` with another `search`.
   std::function<std::string(const std::string& file, const std::string& search)> search_command =
       nullptr;
+  bool whole = false;  // a failure's timeline has all steps and fields
 };
 
 // Runs one file. If the file says that the run passes without its defect, also runs that variant.

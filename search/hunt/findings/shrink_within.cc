@@ -11,7 +11,6 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
-#include "stampede/replay/report/internal/causes.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/stuck_run.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -25,8 +24,8 @@ using scenario::Scenario;
 struct LastRun {
   RunOutcome outcome;
   LastEvents events;
-  report::Causes causes;
-  STAMPEDE_FIELDS(LastRun, outcome, events, causes)
+  report::ToldRun told;
+  STAMPEDE_FIELDS(LastRun, outcome, events, told)
 };
 
 // What the passes have made of a run.
@@ -152,20 +151,21 @@ class ShrinkReporter {
     report_.last_events = std::move(last.events);
     if (executor_.in_process()) {
       const std::string told = shrinker_.KeepingStart(best, [&] {
-        return internal::ResultText(absl::StatusOr<report::Causes>(CausesOf(last.outcome, best)));
+        return internal::ResultText(
+            absl::StatusOr<report::ToldRun>(TimelineOf(last.outcome, best)));
       });
-      last.causes = internal::ReadResult<report::Causes>(told).value_or(report::Causes());
+      last.told = internal::ReadResult<report::ToldRun>(told).value_or(report::ToldRun());
     }
-    report_.causes = std::move(last.causes.lines);
-    report_.asides = std::move(last.causes.asides);
-    report_.worths = std::move(last.causes.worths);
-    report_.logs = std::move(last.causes.logs);
+    report_.timeline = std::move(last.told.timeline);
+    for (report::TableLine& line : report::ShowTimeline(report_.timeline, false, "--whole"))
+      report_.causes.push_back(std::move(line.text));
+    report_.logs = std::move(last.told.logs);
     if (invariant_ == kHangName && is_opaque() && !executor_.in_process()) LookAtHang();
     return true;
   }
 
-  report::Causes CausesOf(const RunOutcome& outcome, const Scenario& scenario) const {
-    return report::TellCauses(outcome, protocol_.vocabulary(), [&](const RunOutputs& wanted) {
+  report::ToldRun TimelineOf(const RunOutcome& outcome, const Scenario& scenario) const {
+    return report::TellRun(outcome, [&](const RunOutputs& wanted) {
       protocol_.RunScenario(scenario, false, wanted).status().IgnoreError();
     });
   }
@@ -191,7 +191,6 @@ class ShrinkReporter {
     }
   }
 
-  // The child keeps only the last events: the whole story of a storm may exceed the memory limit.
   LastRun TellInChild(const Scenario& scenario) const {
     const auto tell = [&]() -> absl::StatusOr<LastRun> {
       LastRun last;
@@ -200,8 +199,7 @@ class ShrinkReporter {
       auto result = protocol_.RunScenario(scenario, false, outputs);
       if (!result.ok()) return result.status();
       last.outcome = std::move(result->run);
-      if (is_opaque() && last.outcome.violation.has_value())
-        last.causes = CausesOf(last.outcome, scenario);
+      if (last.outcome.violation.has_value()) last.told = TimelineOf(last.outcome, scenario);
       return last;
     };
     CallOptions options;

@@ -16,6 +16,7 @@
 #include "stampede/hunt/findings/last_events.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/report/internal/timeline.h"
 #include "stampede/replay/shrink/shrink.h"
 #include "stampede/replay/shrink/shrink_guard.h"
 
@@ -57,21 +58,22 @@ struct ShrinkReport {
   // The violation and the last events of the shrunk scenario's run. Both are empty if that run
   // ended otherwise when it was made again.
   Violation violation;
-  LastEvents last_events;           // only if there are no `causes`
-  std::vector<std::string> causes;  // see report::Causes
+  LastEvents last_events;           // only if the run ends its process
+  std::vector<std::string> causes;  // the lines of `timeline`
   std::uint64_t steps = 0;
-  std::vector<std::uint64_t> asides;  // of `causes`
+  std::vector<std::uint64_t> asides;  // unused, as is `worths`
   std::string story_signature;        // see StorySignature(); empty if the run ends its process
   // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
   // place, or if the scenario is still so long that taking any fault away upsets it.
   std::optional<std::vector<std::string>> needs;
-  std::vector<int> worths;                  // of `causes`
-  std::map<std::string, std::string> logs;  // see report::Causes
+  std::vector<int> worths;
+  std::map<std::string, std::string> logs;  // see report::ToldRun
   bool is_small_plan = false;               // it is a new run, with some of the faults
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
   std::string outline;                      // that of its FailureSite, with `needs`
   std::vector<std::string> path;            // that of its FailureSite
   RunOutcome before;                        // of the scenario as it was given
+  report::Timeline timeline;
 };
 
 // Runs the passes of the protocol's adapter (shrinker.h). At a limit, returns the best result so

@@ -3,6 +3,7 @@
 
     guilty.py build/release/cli/stampede --protocol vsr
     guilty.py build/release/cli/stampede --node "python3 $PWD/examples/multi-paxos/node.py"
+    guilty.py hosted-build/hosted_log --hides-state
 
 Each planted defect is hunted once. Its shrunk scenario then runs with and without the defect, and
 the first step whose effects or state differ is the guilty one.
@@ -60,12 +61,45 @@ def guilty_step(wrong: list[Step], right: list[Step], hides: bool) -> tuple[int,
     return None
 
 
+def rows_of(output: str) -> dict[int, str]:
+    """The state column of each step of the timeline, with the lines that continue it."""
+    head = re.search(r"^ +step +(?:ms +)?node +event(?: +(state))?$", output, re.MULTILINE)
+    if not head:
+        return {}
+    column = head.start(1) - head.start() if head[1] else 1000
+    table = output[head.end() :].partition("\n\n")[0] + "\n"
+    rows = re.finditer(r"^  [ !x] +(\d+) .*\n(?: {12,}.*\n)*", table, re.MULTILINE)
+    return {
+        int(row[1]): " ".join(
+            line[column:].strip()
+            for line in row[0].splitlines()
+            if line[column - 2 : column] == "  "
+        )
+        for row in rows
+    }
+
+
+def spellings(path: str) -> set[str]:
+    """A row shows a short list or object whole, and says once what is also in a durable copy."""
+    parts = re.sub(r"^(summary|state)\.", "", path).split(".")
+    if parts == ["leading"]:
+        return {"leader"}
+    return {
+        ".".join(parts[first:end]) for first in (0, 1) for end in range(first + 1, len(parts) + 1)
+    }
+
+
 def is_shown(output: str, step: int, changes: set[str]) -> str:
-    rows = re.search(rf"^ +{step} +[\d.]+ ms .*\n((?: {{20,}}.*\n)*)", output, re.MULTILINE)
-    if not rows:
+    row = rows_of(output).get(step)
+    if row is None:
         return "step missing"
-    below = " ".join(rows[1].split())
-    named = any(re.search(rf"[>,] {re.escape(path)}[:.].* -> ", below) for path in changes)
+    # A value that is left out does not count.
+    changed = " " + row.partition("unchanged:")[0]
+    names = {name for path in changes for name in spellings(path) if not name.isdigit()}
+    named = any(
+        re.search(rf" {re.escape(name)}(,|$|\.\S+ | )(?!\.\.\.(,|$| \())", changed)
+        for name in names
+    )
     return "shown" if named or not changes else "change missing"
 
 
@@ -84,7 +118,7 @@ def measure(options: argparse.Namespace, program: list[str], defect: str, folder
     guilty = guilty_step(wrong, steps_of(program, scenario, folder), options.hides_state)
     # An assertion has no effect, so its step may be the first that differs.
     step, changes = guilty or (wrong[-1]["step"], set())
-    shown = {int(number) for number in re.findall(r"^ +(\d+) +[\d.]+ ms ", output, re.MULTILINE)}
+    shown = rows_of(output)
     whole = all(one["step"] in shown or re.match("boot#1 |sync#", one["name"]) for one in wrong)
     result = f"{'whole' if whole else 'not whole'}, {is_shown(output, step, changes)}"
     print(

@@ -76,7 +76,7 @@ export class CompareView {
       const received = model.run.messages.received[message];
       toRow(received > 0 && rows[received] !== this.row ? received : model.run.messages.sentIn[message]);
     };
-    const diagram = new Diagram(model, {label: `Space-time diagram of ${model.run.label || `run ${side + 1}`}`, notes: false, texts: clientTexts(history), signs, onStep: toRow, onMessage});
+    const diagram = new Diagram(model, {label: `Space-time diagram of ${model.run.label || `run ${side + 1}`}`, notes: false, texts: clientTexts(model.run, history), signs, onStep: toRow, onMessage});
     diagram.show(Axis.aligned(model, own, this.alignment.rows.length), new Filter(model));
     diagram.element.addEventListener('scroll', () => {
       const other = this.sides[1 - side].diagram.element;

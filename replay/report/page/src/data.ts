@@ -39,13 +39,37 @@ export interface Run {
   messages: Messages;
   spans: Span[];
   moments: Moment[];
-  told: {step: number; text: string; worth: number}[]; // of binaries: the lines that a finding shows
+  timeline: Timeline;
   violation: Violation | null;
   scenario: Scenario | null;
   ended: string; // how the run ended: done, violation, halted, stuck, interrupted
   states: boolean; // whether the details hold states
   statesFrom: number; // the first step with a state
   healed: number; // the step after which all faults ended; 0: they never did
+}
+
+// What a finding prints; see replay/report/internal/timeline.h.
+export interface Timeline {
+  rows: Row[];
+  notes: string[];
+  differences: string[]; // between the replicas that the violation compares
+  omitted: string; // "Not shown: 10 boots and syncs."
+  operations: [step: number, text: string][]; // also those without a row
+  loops: boolean; // the run is stuck in a loop
+  binaries: boolean;
+}
+
+export interface Row {
+  kind: 'step' | 'operation' | 'output' | 'fault' | 'note' | 'gap';
+  step: number; // between steps: the one before
+  at: number;
+  node: string;
+  event: string;
+  state: string[];
+  unchanged: string[];
+  log: string[];
+  fault: boolean;
+  violation: boolean;
 }
 
 export interface Fact {

@@ -127,7 +127,7 @@ export class Diagram {
   private drawViolation({lanes, floor, showsViolation}: Drawing): HTMLElement | null {
     const {violation} = this.model.run;
     if (!violation || !showsViolation) return null;
-    const text = h('p', {class: 'violation'}, h('b', {}, '\u2717 ', violation.invariant), ': ', violation.summary);
+    const text = h('p', {class: 'violation'}, h('b', {}, '\u2717 ', violation.invariant));
     const width = Math.min(VIOLATION, this.room() - 32, lanes.width - lanes.left - 16);
     const left = Math.min(Math.max(lanes.x(violation.node) - width / 2, lanes.left + 8), lanes.width - width - 8);
     text.style.width = `${width}px`;

@@ -230,11 +230,11 @@ function inputOf({model, texts, signs}: Drawing, step: number): Piece[] {
   if (signs.has(step)) pieces.push(['only', signs.get(step) === 'only' ? '\u2260 ' : '\u2248 ']);
   const told = model.told.get(step);
   if (told) return [...pieces, ['said', oneLine(told)]];
-  if (input === 0) pieces.push(['quiet', 'starts']);
-  else if (input === 3) pieces.push(['quiet', 'synced']);
-  else pieces.push(['name', oneLine(shortName(model.name(step)))]);
   const said = texts.get(step);
-  if (said) pieces.push(['said', `  ${oneLine(said)}`]);
+  if (said) pieces.push(['said', oneLine(said)]);
+  else if (input === 0) pieces.push(['quiet', 'boot']);
+  else if (input === 3) pieces.push(['quiet', 'sync done']);
+  else pieces.push(['name', oneLine(shortName(model.name(step)))]);
   return pieces;
 }
 

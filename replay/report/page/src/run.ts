@@ -1,6 +1,6 @@
 // A run with the indices that the views need: the messages of each step, the steps of each node.
 
-import type {Run, ScenarioStep, Span} from './data';
+import type {Row, Run, ScenarioStep, Span} from './data';
 
 interface Band {
   step: number; // the band's first step
@@ -9,9 +9,10 @@ interface Band {
   role: number;
 }
 
-const MOST_TOLD = 30;
 // How a random walk orders events. The diagram shows the results: late messages, duplicates and early timers.
 const MECHANICS = /"(hold|release|deliver|duplicate|clock-jump)": ?(?!\s*"sync )/;
+
+export const isOfStep = (row: Row): boolean => row.kind === 'step' || row.kind === 'operation' || row.kind === 'output';
 
 export class RunModel {
   readonly length: number;
@@ -25,7 +26,7 @@ export class RunModel {
   readonly bands: Band[][] = [];
   // Whether most messages were held. That suggests manual delivery, in which a hold is no fault.
   readonly manual: boolean;
-  // Of binaries, whose steps are segments and wake-ups: by step, its most telling line.
+  // Of binaries, whose steps are segments and wake-ups: by step, its first line in the timeline.
   readonly told = new Map<number, string>();
   readonly ofBinaries: boolean; // the nodes are servers, which report no terms or roles
   readonly past: Uint8Array | null = null; // by step: whether it led to the violation
@@ -39,7 +40,7 @@ export class RunModel {
     const {steps, messages} = run;
     this.length = steps.at.length;
     this.nodes = run.replicas + run.clients;
-    this.ofBinaries = run.told.length > 0;
+    this.ofBinaries = run.timeline.binaries;
     this.names.push(...run.names.nodes);
     for (let i = 0; i < this.nodes; ++i) this.ids.push(i < run.replicas ? `r${i}` : `c${i - run.replicas}`);
     for (let i = 0; i < this.nodes; ++i) this.stepsOf.push([]);
@@ -87,12 +88,18 @@ export class RunModel {
       this.past = new Uint8Array(this.length + 1);
       for (const step of run.violation.past) this.past[step] = 1;
     }
-    const best = [...run.told].sort((a, b) => b.worth - a.worth).slice(0, MOST_TOLD);
-    for (const {step, text} of best) if (!this.told.has(step)) this.told.set(step, text);
-    if (this.past && this.told.size > 0) {
+    const rows = run.timeline.rows.filter(isOfStep);
+    for (const {kind, step, event} of rows) if (kind === 'output' && !this.told.has(step)) this.told.set(step, event);
+    // All steps of binaries, or of a stuck run, are in its causal past.
+    if (this.past && this.isFolded()) {
       this.past.fill(0);
-      for (const step of [...this.told.keys(), Math.min(this.guilty(), this.length)]) this.past[step] = 1;
+      for (const step of [...rows.map((row) => row.step), Math.min(this.guilty(), this.length)]) this.past[step] = 1;
     }
+  }
+
+  // Whether the diagram first shows only the steps of the timeline.
+  isFolded(): boolean {
+    return this.told.size > 0 || this.run.timeline.loops;
   }
 
   nodeOf(step: number): number {

@@ -13,7 +13,7 @@ import {rerunPanel} from './rerun_panel';
 import {RunModel} from './run';
 import {Search} from './search';
 import {StepPanel} from './step_panel';
-import {clientTexts, Story, StoryPanel} from './story';
+import {clientTexts, StoryPanel} from './story';
 import {time} from './words';
 
 export class RunView {
@@ -44,18 +44,17 @@ export class RunView {
     const model = new RunModel(run);
     this.model = model;
     this.filter = new Filter(model);
-    if (model.told.size > 0) this.filter.why = model.past;
-    const texts = clientTexts(history);
+    if (model.isFolded()) this.filter.why = model.past;
+    const texts = clientTexts(run, history);
     const onStep = (step: number): void => this.select(step, -1, true);
     const links = {
       step: onStep,
       message: (message: number): void => this.follow(message),
     };
     const details = new Details(model, lines);
-    const story = new Story(model, texts);
-    this.search = new Search(model, details, story);
+    this.search = new Search(model, details);
     this.stepPanel = new StepPanel(model, details, links);
-    this.storyPanel = new StoryPanel(model, story, (step) => this.select(step, -1, false));
+    this.storyPanel = new StoryPanel(model, (step) => this.select(step, -1, false));
     this.tabs = new Tabs('Beside the diagram', [
       {name: 'story', title: 'Story', panel: this.storyPanel.element},
       {name: 'step', title: 'Step', panel: this.stepPanel.element},

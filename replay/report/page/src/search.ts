@@ -2,26 +2,24 @@
 
 import type {Details} from './details';
 import type {RunModel} from './run';
-import type {Story} from './story';
 import {FATES, time} from './words';
 
 // Without punctuation, "view: 2" and "view 2" both find {"view":2}.
 const plain = (text: string): string => text.toLowerCase().replace(/[\s"\\:,{}[\]\u201c\u201d]+/g, ' ').trim();
 
 export class Search {
-  private readonly beside = new Map<number, string[]>(); // by step: sentences, notes and labels
+  private readonly beside = new Map<number, string[]>(); // by step: rows, notes and labels
 
   constructor(
     private readonly model: RunModel,
     private readonly details: Details,
-    story: Story,
   ) {
     const add = (step: number, text: string): void => {
       const own = Math.min(Math.max(step, 1), model.length);
       if (!this.beside.get(own)?.push(text)) this.beside.set(own, [text]);
     };
     const {moments, violation} = model.run;
-    for (const {step, text} of story.sentences) add(step, text);
+    for (const {step, event, state} of model.run.timeline.rows) add(step, [event, ...state].join(' '));
     for (const {afterStep, text} of moments) add(afterStep, text);
     for (const {step, plain: text, note} of model.scenarioSteps()) add(step, `${text} ${note ?? ''}`);
     if (violation) add(violation.step, [violation.claim, ...violation.details].join(' '));

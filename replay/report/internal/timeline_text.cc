@@ -1,0 +1,247 @@
+// Prints a timeline as a table, and counts what it leaves out.
+#include <algorithm>
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/message_text.h"
+#include "stampede/replay/report/internal/timeline.h"
+
+namespace stampede::report {
+namespace {
+
+constexpr std::size_t kTableWidth = 118;
+constexpr std::size_t kMinStateColumn = 36;
+constexpr std::size_t kMaxEventColumn = 58;
+
+// Adds "12 steps" to `counts`, unless there are none.
+void AddCount(std::uint64_t count, const char* one, const char* many,
+              std::vector<std::string>& counts) {
+  if (count > 0)
+    counts.push_back(stampede::internal::WithCommas(count) + " " + (count == 1 ? one : many));
+}
+
+Row GapOf(std::span<const Row> rows) {
+  Row gap;
+  gap.kind = RowKind::kGap;
+  gap.step = rows.front().step;
+  gap.at = rows.front().at;
+  std::uint64_t lines = 0;
+  std::vector<std::string> types;
+  for (const Row& row : rows) {
+    gap.steps += row.steps;
+    gap.faults += row.faults;
+    lines += row.kind == RowKind::kOutput ? 1 : 0;
+    if (row.omitted != Omitted::kRoutine && !row.type.empty() &&
+        std::ranges::count(types, row.type) == 0)
+      types.push_back(row.type);
+  }
+  std::vector<std::string> counts;
+  AddCount(gap.steps, "step", "steps", counts);
+  AddCount(lines, "line", "lines", counts);
+  AddCount(gap.faults, "fault", "faults", counts);
+  constexpr std::size_t kMaxTypes = 5;
+  gap.brief.event =
+      absl::StrCat(stampede::internal::ListOf(counts, " and "), types.empty() ? "" : ": ",
+                   stampede::internal::ListOf(types, ", ", kMaxTypes));
+  return gap;
+}
+
+std::size_t LettersIn(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      text, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0) != 0x80; }));
+}
+
+void PadTo(std::size_t column, std::string& line) {
+  line.append(column - std::min(column, LettersIn(line)), ' ');
+}
+
+// Joins `items` after `label`. It breaks lines between them, and indents all but the first.
+std::vector<std::string> Wrapped(const std::vector<std::string>& items, const char* label,
+                                 const char* comma, std::size_t width) {
+  std::vector<std::string> lines;
+  for (const std::string& item : items) {
+    const std::string text = EscapeControls(item) + (&item == &items.back() ? "" : comma);
+    if (lines.empty()) {
+      lines.push_back(label + text);
+    } else if (LettersIn(lines.back()) + 1 + LettersIn(text) > width) {
+      lines.push_back("  " + text);
+    } else {
+      lines.back() += " " + text;
+    }
+  }
+  return lines;
+}
+
+class Table {
+ public:
+  Table(const std::vector<Row>& rows, bool whole) : whole_(whole) {
+    for (const Row& row : rows) {
+      node_width_ = std::max(node_width_, LettersIn(row.node));
+      if (!CellsOf(row).state.empty() || !CellsOf(row).unchanged.empty())
+        event_width_ = std::max(event_width_, LettersIn(CellsOf(row).event));
+    }
+    const bool has_state = event_width_ > 0;
+    event_width_ = std::clamp(event_width_, sizeof("event") - 1, kMaxEventColumn);
+    step_width_ = std::max<std::size_t>(4, std::to_string(rows.back().step).size());
+    // In an exact schedule only the order matters.
+    if (whole || rows.back().at >= Time() + Milliseconds(10))
+      time_width_ = TimeOf(rows.back()).size() + 1;
+    std::string head = Head(' ', "step", "ms", "node");
+    event_column_ = head.size();
+    head += "event";
+    if (has_state) PadTo(state_column(), head);
+    lines_.push_back({head + (has_state ? "state" : "")});
+    for (const Row& row : rows) Add(row);
+  }
+
+  std::vector<TableLine> Take() && { return std::move(lines_); }
+
+ private:
+  const Cells& CellsOf(const Row& row) const { return whole_ ? row.whole : row.brief; }
+  std::size_t state_column() const { return event_column_ + event_width_ + 2; }
+  std::string TimeOf(const Row& row) const {
+    return absl::StrFormat("%.*f", whole_ ? 3 : 1,
+                           static_cast<double>(row.at.microseconds()) / 1e3);
+  }
+
+  std::string Head(char mark, const std::string& step, const std::string& time,
+                   const std::string& node) const {
+    std::string head = absl::StrFormat("%c %*s", mark, static_cast<int>(step_width_), step);
+    if (time_width_ > 0) absl::StrAppendFormat(&head, " %*s", static_cast<int>(time_width_), time);
+    const std::size_t end = head.size() + node_width_ + 2;
+    head += " " + EscapeControls(node);
+    PadTo(end, head);
+    return head;
+  }
+
+  void Add(const Row& row) {
+    const Cells& cells = CellsOf(row);
+    const std::string event = EscapeControls(cells.event);
+    if (row.kind == RowKind::kGap)
+      return lines_.push_back({Head(' ', "...", "", "") + event, true});
+    const bool is_between = row.kind == RowKind::kFault || row.kind == RowKind::kNote;
+    const char mark = row.is_violation ? 'x' : row.faults > 0 ? '!' : ' ';
+    const std::size_t width = kTableWidth - std::min(state_column(), kTableWidth - kMinStateColumn);
+    std::vector<std::string> state = Wrapped(cells.state, "", ",", width);
+    for (std::string& line : Wrapped(cells.unchanged, "unchanged: ", ",", width))
+      state.push_back(std::move(line));
+    // An event that has the row for itself stays in one line, so that grep finds it.
+    const std::vector<std::string> events =
+        state.empty() ? std::vector{event}
+                      : Wrapped(absl::StrSplit(event, ' '), "", "", event_width_);
+    for (std::size_t i = 0; i < std::max(events.size(), state.size()); ++i) {
+      std::string line =
+          i > 0 ? std::string(event_column_, ' ')
+                : Head(mark, is_between ? "" : std::to_string(row.step), TimeOf(row), row.node);
+      if (i < events.size()) line += events[i];
+      if (i < state.size()) {
+        line += "  ";
+        PadTo(state_column(), line);
+        line += state[i];
+      }
+      lines_.push_back({std::move(line)});
+    }
+    for (const std::string& text : cells.log)
+      lines_.push_back({std::string(event_column_, ' ') + "| " + EscapeControls(text), true});
+  }
+
+  const bool whole_;
+  std::size_t step_width_ = 0;
+  std::size_t time_width_ = 0;
+  std::size_t node_width_ = 4;
+  std::size_t event_width_ = 0;
+  std::size_t event_column_ = 0;
+  std::vector<TableLine> lines_;
+};
+
+}  // namespace
+
+std::vector<Row> BriefRows(const Timeline& timeline) {
+  const auto is_shown = [](const Row& row) { return row.omitted == Omitted::kNo; };
+  std::vector<Row> rows;
+  for (auto next = timeline.rows.begin(); next != timeline.rows.end();) {
+    const auto end = std::find_if(next, timeline.rows.end(), is_shown);
+    if (std::any_of(next, end, [](const Row& row) { return row.omitted != Omitted::kRoutine; }))
+      rows.push_back(GapOf({next, end}));
+    if (end == timeline.rows.end()) break;
+    rows.push_back(*end);
+    next = end + 1;
+  }
+  return rows;
+}
+
+std::string CountOmitted(const Timeline& timeline) {
+  std::map<Omitted, std::uint64_t> steps;
+  std::uint64_t lines = 0;
+  std::uint64_t faults = 0;
+  for (const Row& row : timeline.rows) {
+    if (row.omitted == Omitted::kNo) continue;
+    steps[row.omitted] += row.steps;
+    lines += row.kind == RowKind::kOutput ? 1 : 0;
+    faults += row.faults;
+  }
+  std::vector<std::string> counts;
+  AddCount(steps[Omitted::kRoutine], "boot or sync", "boots and syncs", counts);
+  AddCount(steps[Omitted::kUnrelated], "unrelated step", "unrelated steps", counts);
+  AddCount(steps[Omitted::kRepeated], "similar step", "similar steps", counts);
+  AddCount(lines, "line of output", "lines of output", counts);
+  AddCount(faults, "similar fault", "similar faults", counts);
+  return counts.empty() ? "" : "Not shown: " + stampede::internal::ListOf(counts, ", ") + ".";
+}
+
+std::vector<TableLine> ShowTimeline(const Timeline& timeline, bool whole, std::string_view rest) {
+  using stampede::internal::WithCommas;
+  const std::vector<Row> brief = whole ? std::vector<Row>() : BriefRows(timeline);
+  const std::vector<Row>& rows = whole ? timeline.rows : brief;
+  std::vector<TableLine> lines;
+  if (!rows.empty()) lines = Table(rows, whole).Take();
+  for (const std::string& note : timeline.notes) lines.push_back({EscapeControls(note)});
+  if (timeline.opaque_steps > 0) {
+    lines.push_back({"The run has " + WithCommas(timeline.opaque_steps) +
+                         " steps, which `replay --log debug` lists.",
+                     true});
+  } else if (whole) {
+    std::uint64_t all = 0;
+    std::uint64_t shown = 0;
+    for (const Row& row : rows) {
+      all += row.steps;
+      shown += row.kind == RowKind::kGap ? 0 : row.steps;
+    }
+    lines.push_back(
+        {absl::StrCat("Shown: ", WithCommas(shown), " of ", WithCommas(all), " steps."), true});
+  }
+  if (whole) return lines;
+  const std::string omitted = CountOmitted(timeline);
+  lines.push_back(
+      {absl::StrCat(omitted, omitted.empty() ? "" : " ", EscapeControls(rest),
+                    omitted.empty() ? " has all fields." : " has them, and all fields."),
+       true});
+  return lines;
+}
+
+std::string EscapeControls(std::string_view text) {
+  std::string escaped;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(text[i]);
+    const unsigned next = i + 1 < text.size() ? static_cast<unsigned char>(text[i + 1]) : 0;
+    if (byte == 0xC2 && next >= 0x80 && next <= 0x9F) {  // the C1 controls, in UTF-8
+      absl::StrAppendFormat(&escaped, "\\u%04x", next);
+      ++i;
+    } else if (byte == '\n' || byte == '\t') {
+      escaped += byte == '\n' ? "\\n" : " ";
+    } else if (byte < ' ' || byte == 0x7F) {
+      absl::StrAppendFormat(&escaped, "\\x%02x", byte);
+    } else {
+      escaped += text[i];
+    }
+  }
+  return escaped;
+}
+
+}  // namespace stampede::report

@@ -1,0 +1,81 @@
+// The text of a timeline: its changes, its messages and its table.
+#include "stampede/replay/report/internal/timeline.h"
+
+#include <string>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "stampede/replay/report/internal/change_text.h"
+
+namespace stampede::report {
+namespace {
+
+using testing::ElementsAre;
+
+std::vector<std::string> BriefChanges(const std::string& before, const std::string& after,
+                                      const TrackedValues& tracked = {}, std::size_t width = 90) {
+  return ShowBriefChanges(ChangesBetween(before, after), tracked, width);
+}
+
+TEST(ChangeText, RepeatsAnOldValueOnlyIfTheStepTakesItBack) {
+  EXPECT_THAT(BriefChanges(R"({"view":1,"size":2,"vote":"r1","disk":{"view":1}})",
+                           R"({"view":2,"size":0,"vote":null,"disk":{"view":2}})"),
+              ElementsAre("view 2", "size 2 -> 0", "vote r1 -> none"));
+}
+
+TEST(ChangeText, CountsWhatDoesNotFitButKeepsATrackedValueWithItsKey) {
+  const std::string filler(80, 'x');
+  const std::string before =
+      R"({"a":0,"b":0,"c":0,"objects":{"k":{"pad":")" + filler + R"(","v":987}}})";
+  const std::string after = R"({"a":1,"b":1,"c":1,"objects":{}})";
+  EXPECT_THAT(BriefChanges(before, after, {}, 5), ElementsAre("a 1 (+3)"));
+  EXPECT_THAT(BriefChanges(before, after, {"expected 987", {"write 987"}}, 5),
+              ElementsAre("objects.k.v 987 -> none", "a 1 (+2)"));
+}
+
+TEST(TrackedValues, AreWholeWordsOfFewOperations) {
+  const TrackedValues tracked("get k1 returned 12 in step 34", {"put k1 12", "get k1", "get k1"});
+  EXPECT_TRUE(tracked.AreIn("[11,12]"));
+  EXPECT_FALSE(tracked.AreIn("112 123 34 k1"));
+}
+
+TEST(ChangeText, AbridgesTheLongestFieldsOfAMessageFirst) {
+  const std::string fields = R"({term 3, entries [{op "a, b"}, {op "c"}, {op "d"}], commit 1})";
+  EXPECT_EQ(AbridgeFields(fields, {}, 80), fields);
+  EXPECT_EQ(AbridgeFields(fields, {}, 40), "{term 3, entries ..., commit 1}");
+  EXPECT_EQ(PlainJson(R"({"term": 3, "from": "r1", "id": "7"})"), R"({term 3, from r1, id "7"})");
+  EXPECT_EQ(PlainJson("{view 1}"), "{view 1}");
+}
+
+Row StepRow(std::uint64_t step, const std::string& type, Omitted omitted) {
+  Row row;
+  row.step = step;
+  row.steps = 1;
+  row.node = "r0";
+  row.type = row.brief.event = row.whole.event = type;
+  row.omitted = omitted;
+  return row;
+}
+
+TEST(TimelineText, MarksAndCountsEachGapAndEscapesControls) {
+  Timeline timeline;
+  timeline.rows = {StepRow(1, "boot", Omitted::kRoutine), StepRow(2, "Put", Omitted::kNo),
+                   StepRow(3, "Poll", Omitted::kRepeated), StepRow(4, "Poll", Omitted::kRepeated),
+                   StepRow(5, "Get\x1b[2J", Omitted::kNo)};
+  timeline.rows[1].brief.state = {"a 1", "b\n2"};
+  timeline.rows[1].faults = 1;
+  timeline.rows[4].is_violation = true;
+  std::vector<std::string> lines;
+  for (const TableLine& line : ShowTimeline(timeline, false, "--whole")) lines.push_back(line.text);
+  EXPECT_THAT(lines, ElementsAre("  step node event  state",       //
+                                 "!    2 r0   Put    a 1, b\\n2",  //
+                                 "   ...      2 steps: Poll",      //
+                                 "x    5 r0   Get\\x1b[2J",
+                                 "Not shown: 1 boot or sync, 2 similar steps. --whole has them, "
+                                 "and all fields."));
+  EXPECT_EQ(ShowTimeline(timeline, true, "").back().text, "Shown: 5 of 5 steps.");
+}
+
+}  // namespace
+}  // namespace stampede::report
