@@ -19,7 +19,7 @@ stampede_library(sim
     engine/count_runs.h engine/exam.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
-    engine/turn.h engine/waits.h engine/who_must_progress.h
+    engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
     faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h faults/fault_table.h
     faults/faults.h faults/patterns.h faults/profile.h faults/spare.h faults/stalls.h faults/struck_by.h
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
@@ -42,7 +42,7 @@ stampede_library(sim
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
     engine/coverage.cc engine/draw_options.cc engine/exam.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
-    engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
+    engine/type_numbers.cc engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
     faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc faults/spare.cc
   DEPENDS
     stampede::core absl::flat_hash_map absl::strings)

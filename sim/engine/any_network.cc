@@ -33,9 +33,11 @@ std::uint32_t AnyNetwork::Enclose(const MessageName& name, std::uint64_t step, b
   return index;
 }
 
-bool AnyNetwork::IsLostByChance(const MessageName& name, const FaultState& faults) const {
+bool AnyNetwork::IsLostByChance(const MessageName& name, const FaultState& faults,
+                                const EventQueue& queue) const {
   const std::int64_t one_in = faults.LossOf(slots_.SlotOf(name.from), slots_.SlotOf(name.to));
-  return one_in != 0 && Between(Draw(Mix(options_.salt, 1), name.Packed()), 1, one_in) == 1;
+  return one_in != 0 &&
+         Between(Draw(Mix(options_.salt, 1), queue.KeyOf(name.Packed())), 1, one_in) == 1;
 }
 
 void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer,

@@ -81,7 +81,7 @@ class AnyNetwork {
     Time arrival = at.now;
     if (at.faults_strike) {
       if (at.faults.IsCut(sender, receiver) ||
-          (!at.faults.lossy_links().empty() && IsLostByChance(name, at.faults))) {
+          (!at.faults.lossy_links().empty() && IsLostByChance(name, at.faults, queue))) {
         LoseOnCutLink(name, at.now, observer, queue);
         return {};
       }
@@ -195,7 +195,8 @@ class AnyNetwork {
     return index;
   }
   std::uint32_t Enclose(const MessageName& name, std::uint64_t step, bool held);
-  bool IsLostByChance(const MessageName& name, const FaultState& faults) const;
+  bool IsLostByChance(const MessageName& name, const FaultState& faults,
+                      const EventQueue& queue) const;
   void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer, EventQueue& queue);
   Sent SendUnusually(MessageName name, MessageFault fault, Time arrival, std::uint64_t step,
                      ObserverRef& observer, EventQueue& queue);

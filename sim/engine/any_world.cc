@@ -122,7 +122,7 @@ template <class Give>
   hasher.Add(fingerprint_ ^ packed_name);
   hasher.Add(static_cast<std::uint64_t>(now_.microseconds()));
   turn.hasher = hasher;
-  turn.entropy = adversary_.Entropy(packed_name, Draw(entropy_salt_, packed_name));
+  turn.entropy = adversary_.Entropy(packed_name, Draw(entropy_salt_, queue_.KeyOf(packed_name)));
   if (tells_faults_ && !node.id.is_client() && !turn.is_fatal) [[unlikely]]
     all.SetFileFaults(node.slot, faults_, healed_);
   give(all);

@@ -10,6 +10,7 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/time.h"
+#include "stampede/sim/engine/type_numbers.h"
 
 namespace stampede {
 
@@ -62,6 +63,7 @@ class EventQueue {
     near_size_ = 0;
     far_.clear();
     salt_ = salt;
+    borrowed_ = internal::BorrowedTypeNumbers::Current();
   }
 
   bool empty() const { return near_size_ == 0; }
@@ -74,8 +76,14 @@ class EventQueue {
       BringNear();
   }
 
+  // What stands for the name in random draws.
+  std::uint64_t KeyOf(std::uint64_t packed_name) const {
+    if (borrowed_ != nullptr) [[unlikely]]
+      return borrowed_->Repack(packed_name);
+    return packed_name;
+  }
   // The random draw for the named event. It determines the tie and, for a message, the latency.
-  std::uint64_t DrawOf(std::uint64_t packed_name) const { return Draw(salt_, packed_name); }
+  std::uint64_t DrawOf(std::uint64_t packed_name) const { return Draw(salt_, KeyOf(packed_name)); }
 
   // The tie of an event other than a window.
   std::uint32_t TieOf(std::uint64_t packed_name) const {
@@ -130,6 +138,7 @@ class EventQueue {
   }
 
   std::uint64_t salt_ = 0;
+  const internal::BorrowedTypeNumbers* borrowed_ = nullptr;
   std::size_t near_size_ = 0;  // 0 only if `far_` is empty
   // Sorted with the earliest event last. Entry 0 is a sentinel that ends the insertion loop.
   std::array<Scheduled, 1 + kMostNear> near_;
