@@ -1,13 +1,16 @@
 #include "stampede/replay/trace_diff.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/strings/str_join.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/behavior_difference.h"
 #include "stampede/replay/internal/expander.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/trace.h"
@@ -17,6 +20,7 @@ namespace stampede {
 namespace {
 
 constexpr std::size_t kMostFields = 8;
+constexpr std::size_t kMinSearchedSteps = 200;
 
 using SharedJson = std::shared_ptr<const internal::Expanded>;
 
@@ -133,6 +137,33 @@ void DiffDecisions(const NamedTrace& a, const NamedTrace& b, std::vector<std::st
   }
 }
 
+// `steps` has both versions of the first of the `changed` steps.
+std::vector<std::string> FirstAction(const std::vector<std::array<Json, 2>>& steps,
+                                     const std::vector<StepDifference>& changed) {
+  using internal::StepComparer;
+  StepComparer comparer;
+  for (const auto& [a, b] : steps) {
+    comparer.Learn(StepComparer::kBefore, a);
+    comparer.Learn(StepComparer::kAfter, b);
+  }
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < steps.size() && lines.empty(); ++i) {
+    const auto difference = comparer.Compare(steps[i][0], steps[i][1]);
+    if (!difference.has_value()) continue;
+    lines = {"First difference: " + Headline(*difference), "  At " + changed[i].name + ", step " +
+                                                               std::to_string(changed[i].step_a) +
+                                                               " of A (- A, + B):"};
+    for (const std::string& effect : difference->effects) lines.push_back("    " + effect);
+  }
+  for (const auto& [side, name] :
+       {std::pair(StepComparer::kBefore, "A"), std::pair(StepComparer::kAfter, "B")}) {
+    if (!comparer.only(side).empty())
+      lines.push_back(std::string("Fields that only ") + name +
+                      " has: " + absl::StrJoin(comparer.only(side), ", "));
+  }
+  return lines;
+}
+
 }  // namespace
 
 absl::StatusOr<TraceDifference> DiffTraces(std::string_view text_a, std::string_view text_b,
@@ -165,20 +196,26 @@ absl::StatusOr<TraceDifference> DiffTraces(std::string_view text_a, std::string_
       continue;
     }
     difference.changed.push_back({of_a.name, of_a.node, of_a.number, of_b.number, {}});
-    if (detailed_a.size() == most_detailed) continue;
+    // A new field changes many steps before the one in which a node acts differently.
+    if (detailed_a.size() == std::max(most_detailed, kMinSearchedSteps)) continue;
     detailed_a.push_back(i);
     detailed_b.push_back(place->second);
   }
   if (!detailed_a.empty()) {
     const auto values_a = ReadRun(text_a, detailed_a)->wanted;
     const auto values_b = ReadRun(text_b, detailed_b)->wanted;
+    std::vector<std::array<Json, 2>> searched;
     for (std::size_t i = 0; i < detailed_a.size(); ++i) {
       const TimelessStep& of_a = values_a.at(detailed_a[i]);
       const TimelessStep& of_b = values_b.at(detailed_b[i]);
+      if (i < kMinSearchedSteps)
+        searched.push_back({JsonOfStep(of_a, false), JsonOfStep(of_b, false)});
+      if (i >= most_detailed) continue;
       const bool has_states = of_a.state != nullptr && of_b.state != nullptr;
       difference.changed[i].fields = JsonDifferences(
           JsonOfStep(of_a, has_states), "A", JsonOfStep(of_b, has_states), "B", kMostFields);
     }
+    difference.first_action = FirstAction(searched, difference.changed);
   }
   std::map<std::size_t, std::string> only_b;
   for (const auto& [name, step] : b->places) {
@@ -198,6 +235,7 @@ std::string ShowDifference(const TraceDifference& difference, std::size_t most_l
     for (std::size_t i = 0; i < lines.size() && i < most_lines; ++i) text += "  " + lines[i] + "\n";
     if (lines.size() > most_lines) text += "  ...\n";
   };
+  for (const std::string& line : difference.first_action) text += line + "\n";
   list("Options that differ", difference.options);
   list("Decided in A only", difference.only_a);
   list("Decided in B only", difference.only_b);

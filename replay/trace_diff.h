@@ -29,6 +29,8 @@ struct TraceDifference {
   std::vector<StepDifference> changed;    // in the order of run A; times alone do not count
   std::vector<std::string> steps_only_a;  // names of inputs that only one run has, in its order
   std::vector<std::string> steps_only_b;
+  // The first step in which a node acts differently, with its fields; empty if none was found.
+  std::vector<std::string> first_action;
   std::string verdict_a;
   std::string verdict_b;
 };
@@ -38,7 +40,7 @@ struct TraceDifference {
 absl::StatusOr<TraceDifference> DiffTraces(std::string_view a, std::string_view b,
                                            std::size_t most_detailed = 1'000);
 
-// Readable text: the differing decisions, the first differing step, and each step's changed fields.
+// Readable text: the first difference, the differing decisions, and each step's changed fields.
 std::string ShowDifference(const TraceDifference& difference, std::size_t most_lines);
 
 }  // namespace stampede

@@ -1,0 +1,249 @@
+#include "stampede/replay/behavior_difference.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/message_text.h"
+
+namespace stampede::internal {
+namespace {
+
+constexpr std::size_t kMaxChangedFields = 6;
+
+std::string StringAt(const Json& object, const char* key) {
+  const auto value = object.find(key);
+  return value != object.end() && value->is_string() ? value->get<std::string>() : "";
+}
+
+std::string InputTypeOf(const Json& step) {
+  const std::string name = StringAt(step, "name");
+  return name.find(' ') == std::string::npos ? "invoke" : name.substr(0, name.find('#'));
+}
+
+std::string ShortJson(const Json& value) {
+  return Clipped(JsonLine(value), 80);
+}
+
+// The keys of a map with numbers would make a group of each.
+std::string WithoutNumericKeys(const std::string& name) {
+  std::vector<std::string> parts = absl::StrSplit(name, '.');
+  for (std::string& part : parts) {
+    if (!part.empty() && absl::ascii_isdigit(static_cast<unsigned char>(part[0]))) part = "*";
+  }
+  return absl::StrJoin(parts, ".");
+}
+
+}  // namespace
+
+struct StepComparer::Effect {
+  std::string verb;     // "send", "set-timer", ...
+  std::string subject;  // the message type, the timer or the table; may be empty
+  std::string to;
+  const Json* whole = nullptr;
+  const Json* content = nullptr;  // what has the fields
+
+  const std::string& name() const { return subject.empty() ? verb : subject; }
+  bool IsLike(const Effect& other) const {
+    return verb == other.verb && subject == other.subject && to == other.to;
+  }
+  // Completes "The node now".
+  std::string Does() const {
+    if (verb == "send") return "sends `" + subject + "`";
+    if (verb == "set-timer") return "sets the timer `" + subject + "`";
+    if (verb == "cancel-timer") return "cancels the timer `" + subject + "`";
+    if (verb == "return") return "returns a result";
+    if (verb == "give-up") return "gives up";
+    return verb + (subject.empty() ? "s" : "s `" + subject + "`");
+  }
+  std::string Line(const char* mark) const {
+    Json rest = *content;
+    if (content == whole && !subject.empty()) rest.erase(verb);
+    const bool has_rest = !rest.is_null() && rest != Json::object();
+    return absl::StrCat(mark, verb, subject.empty() ? "" : " ", subject, to.empty() ? "" : " to ",
+                        to, has_rest ? " " + ShortJson(rest) : "");
+  }
+};
+
+BehaviorDifference DifferenceAt(const Json& step, std::string what) {
+  BehaviorDifference difference;
+  FromJson(step.value("step", Json(0)), difference.step).IgnoreError();
+  const std::string name = StringAt(step, "node_name");
+  difference.node = name.empty() ? StringAt(step, "node") : name;
+  difference.input = StringAt(step, "name");
+  difference.role = StringAt(step, "node").starts_with('c') ? "client"
+                    : name.empty()                          ? "replica"
+                                   : name.substr(0, name.find_first_of(".["));
+  difference.input_type = InputTypeOf(step);
+  difference.what = std::move(what);
+  return difference;
+}
+
+std::string Headline(const BehaviorDifference& difference) {
+  if (difference.role.empty()) return difference.what;
+  return absl::StrCat(difference.role, ", on ", difference.input_type, ": ", difference.what);
+}
+
+bool StepComparer::IsIgnored(const std::string& name) {
+  for (const std::string& part : ignored_) {
+    if (("." + name + ".").find("." + part + ".") == std::string::npos) continue;
+    used_.insert(part);
+    return true;
+  }
+  return false;
+}
+
+std::vector<StepComparer::Effect> StepComparer::EffectsOf(const Json& step) {
+  std::vector<Effect> effects;
+  const auto list = step.find("effects");
+  if (list == step.end() || !list->is_array()) return effects;
+  for (const Json& json : *list) {
+    if (!json.is_object() || json.empty()) continue;
+    Effect effect{json.begin().key(), "", StringAt(json, "to"), &json, &json.front()};
+    if (effect.verb == "send" && effect.content->is_object() && effect.content->size() == 1) {
+      effect.subject = effect.content->begin().key();
+      effect.content = &effect.content->front();
+    } else if (json.size() > 1 || effect.verb == "cancel-timer") {
+      if (effect.verb != "return" && effect.content->is_string())
+        effect.subject = effect.content->get<std::string>();
+      effect.content = &json;
+    }
+    if (!IsIgnored(effect.name())) effects.push_back(std::move(effect));
+  }
+  return effects;
+}
+
+void StepComparer::Count(Side side, const std::string& name, const Json& value) {
+  if (value.is_array()) {
+    for (const Json& element : value) Count(side, name, element);
+  } else if (value.is_object()) {
+    ++objects_[side][name];
+    for (const auto& [key, field] : value.items()) {
+      const std::string inner = name + "." + key;
+      ++keys_[side][inner];
+      Count(side, inner, field);
+    }
+  }
+}
+
+void StepComparer::Learn(Side side, const Json& step) {
+  for (const Effect& effect : EffectsOf(step)) Count(side, effect.name(), *effect.content);
+}
+
+bool StepComparer::Skips(const Json& step) {
+  return !ignored_.empty() && IsIgnored(InputTypeOf(step)) && EffectsOf(step).empty();
+}
+
+void StepComparer::CompareLoneKey(Side side, const std::string& owner, const std::string& key,
+                                  const Json& value, std::vector<FieldDifference>& fields) {
+  const std::string name = owner + "." + key;
+  if (IsIgnored(name)) return;
+  const auto times = keys_[side].find(name);
+  if (times != keys_[side].end() && times->second == objects_[side][owner] &&
+      !keys_[side == kBefore ? kAfter : kBefore].contains(name)) {
+    only_[side].insert(name);
+    return;
+  }
+  has_met_lone_key_ = true;
+  fields.push_back({name, side == kBefore ? ShortJson(value) : "nothing",
+                    side == kAfter ? ShortJson(value) : "nothing"});
+}
+
+void StepComparer::CompareValues(const std::string& name, const Json& before, const Json& after,
+                                 std::vector<FieldDifference>& fields) {
+  if (fields.size() >= kMaxChangedFields || before == after || IsIgnored(name)) return;
+  // A variant is an object with one key, the name of its type.
+  const bool are_objects = before.is_object() && after.is_object();
+  const bool are_other_types = are_objects && before.size() == 1 && after.size() == 1 &&
+                               before.begin().key() != after.begin().key();
+  if (are_objects && !are_other_types) {
+    for (const auto& [key, value] : before.items()) {
+      const auto other = after.find(key);
+      other == after.end() ? CompareLoneKey(kBefore, name, key, value, fields)
+                           : CompareValues(name + "." + key, value, *other, fields);
+    }
+    for (const auto& [key, value] : after.items()) {
+      if (!before.contains(key)) CompareLoneKey(kAfter, name, key, value, fields);
+    }
+  } else if (!before.is_array() || !after.is_array()) {
+    fields.push_back({name, ShortJson(before), ShortJson(after)});
+  } else if (before.size() != after.size()) {
+    fields.push_back({name + ".size", std::to_string(before.size()), std::to_string(after.size())});
+  } else {
+    for (std::size_t i = 0; i < before.size(); ++i)
+      CompareValues(name, before[i], after[i], fields);
+  }
+}
+
+std::optional<BehaviorDifference> StepComparer::Compare(const Json& before, const Json& after) {
+  if (StringAt(before, "name") != StringAt(after, "name")) {
+    BehaviorDifference difference = DifferenceAt(after, "gets this input at another point");
+    difference.fields = {{"input", StringAt(before, "name"), difference.input}};
+    return difference;
+  }
+  const std::vector<Effect> old = EffectsOf(before);
+  const std::vector<Effect> now = EffectsOf(after);
+  // For each effect of `now`, its counterpart in `old`, and whether their fields differ.
+  std::vector<std::optional<std::size_t>> partners(now.size());
+  std::vector<bool> is_changed(now.size());
+  std::vector<FieldDifference> fields;
+  std::string added;
+  std::string changed;
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    for (std::size_t j = 0; j < old.size() && !partners[i].has_value(); ++j) {
+      if (old[j].IsLike(now[i]) && std::ranges::count(partners, std::optional(j)) == 0)
+        partners[i] = j;
+    }
+    if (!partners[i].has_value()) {
+      if (added.empty()) added = now[i].Does();
+      continue;
+    }
+    const Effect& partner = old[*partners[i]];
+    std::vector<FieldDifference> own;
+    CompareValues(now[i].name(), *partner.content, *now[i].content, own);
+    if (now[i].whole->contains("at_once") != partner.whole->contains("at_once"))
+      own.push_back({"at_once", ShortJson(partner.whole->contains("at_once")),
+                     ShortJson(now[i].whole->contains("at_once"))});
+    is_changed[i] = !own.empty();
+    if (changed.empty() && !own.empty())
+      changed =
+          absl::StrCat(now[i].Does(), " with another `", WithoutNumericKeys(own[0].field), "`");
+    for (FieldDifference& field : own) {
+      if (fields.size() < kMaxChangedFields && std::ranges::count(fields, field) == 0)
+        fields.push_back(std::move(field));
+    }
+  }
+  std::vector<const Effect*> removed;
+  for (std::size_t j = 0; j < old.size(); ++j) {
+    if (std::ranges::count(partners, std::optional(j)) == 0) removed.push_back(&old[j]);
+  }
+  std::string what = changed;
+  if (!removed.empty() && added == removed[0]->Does()) {
+    what = added + " to another node";
+  } else if (!removed.empty()) {
+    what = "no longer " + removed[0]->Does() + (added.empty() ? "" : ", but " + added);
+  } else if (!added.empty()) {
+    what = "now " + added;
+  }
+  // The order decides what waits for a sync, and what a crash in the step leaves undone.
+  const bool is_reordered = what.empty() && !std::ranges::is_sorted(partners);
+  if (is_reordered) what = "does the same in another order";
+  if (what.empty()) return std::nullopt;
+
+  BehaviorDifference difference = DifferenceAt(after, std::move(what));
+  difference.fields = std::move(fields);
+  for (std::size_t j = 0; j < old.size(); ++j) {
+    if (is_reordered || std::ranges::count(removed, &old[j]) > 0)
+      difference.effects.push_back(old[j].Line("- "));
+  }
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    if (is_changed[i]) difference.effects.push_back(old[*partners[i]].Line("- "));
+    const bool is_same = partners[i].has_value() && !is_changed[i] && !is_reordered;
+    difference.effects.push_back(now[i].Line(is_same ? "  " : "+ "));
+  }
+  return difference;
+}
+
+}  // namespace stampede::internal
