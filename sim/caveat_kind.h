@@ -78,6 +78,10 @@ enum class CaveatKind : std::uint8_t {
   kRealCpuid,
   kAborts,
   kFutureCertificate,
+  // Of a hunt with a baseline.
+  kOldFailure,
+  kOnlyOldFailures,
+  kOtherVersion,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -92,7 +96,8 @@ constexpr auto EnumNames(CaveatKind) {
                "assertion", "unnamed-message", "refused-call", "ignored-call", "missing-call",
                "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
-               "real-cpuid", "aborts", "future-certificate");
+               "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
+               "other-version");
 }
 
 }  // namespace stampede::internal

@@ -61,7 +61,8 @@ TEST(WriteNewProject, NamesEveryPlaceAfterTheProject) {
     EXPECT_EQ(project->folder, parent + "/my-store");
     EXPECT_THAT(project->files,
                 testing::IsSupersetOf({"CMakeLists.txt", "README.md", "my_store.h", "my_store.cc",
-                                       "main.cc", ".github/workflows/test.yml", ".gitignore"}));
+                                       "main.cc", ".github/workflows/test.yml", ".gitignore",
+                                       ".github/workflows/pull-request.yml", "pull-request.sh"}));
     for (const std::string& file : project->files) {
       const auto text = ReadFile(project->folder + "/" + file);
       ASSERT_TRUE(text.ok()) << text.status();
@@ -81,10 +82,13 @@ TEST(WriteNewProject, GivesOtherLanguagesNoFileOfCpp) {
   for (const ProjectKind& language : ProjectLanguages()) {
     const auto project = WriteNewProject(EmptyFolder(), "my-store", language.name);
     ASSERT_TRUE(project.ok()) << project.status();
-    EXPECT_THAT(project->files, testing::AllOf(testing::Contains("README.md"),
-                                               Not(testing::Contains("CMakeLists.txt"))));
+    EXPECT_THAT(project->files,
+                testing::AllOf(testing::IsSupersetOf({"README.md", "pull-request.sh",
+                                                      ".github/workflows/pull-request.yml"}),
+                               Not(testing::Contains("CMakeLists.txt"))));
     for (const std::string& file : project->files) {
-      for (const std::string word : {"ProtocolName", "protocol_name", "planted-"})
+      for (const std::string word :
+           {"ProtocolName", "protocol_name", "planted-", "project-packages"})
         EXPECT_THAT(ReadFile(project->folder + "/" + file).value(), Not(HasSubstr(word))) << file;
     }
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "stampede/cli/command_line.h"
+#include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/start_file.h"
@@ -69,6 +70,14 @@ STAMPEDE_COMMANDS(STAMPEDE_HAND_OVER)
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the real one keeps it
 absl::StatusOr<std::unique_ptr<HuntFolder>> OpenForPlan(FolderRequest, HuntPlan&) {
   HandOver();
+}
+
+absl::StatusOr<std::unique_ptr<Baseline>> StartBaseline(const std::string& command,
+                                                        const CommandContext&, const ChosenRuns*,
+                                                        const ChildOptions&,
+                                                        std::vector<internal::Caveat>&) {
+  if (!command.empty()) HandOver();
+  return nullptr;
 }
 
 absl::StatusOr<StartFile> ReadStartFile(const std::vector<std::string>&, const ProtocolRegistry&,

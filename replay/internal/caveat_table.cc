@@ -190,6 +190,13 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kFutureCertificate, "future certificate", kNothingFound,
      "A node read a certificate that is not yet valid on the simulated date: $0. Set \"date\" in "
      "the cluster file.", "a certificate was not yet valid", FromNotes::kListed},
+    {CaveatKind::kOldFailure, "old failure $0", kNothingFound,
+     "Old failure, which the baseline has too, in $1: $0", "$2 ended in old failures"},
+    {CaveatKind::kOnlyOldFailures, "only old failures", kUndecided,
+     "Old failures ended every run, so nothing after them was checked. Fix the bug, or avoid it "
+     "with --no-faults or --disable."},
+    {CaveatKind::kOtherVersion, "baseline of another version", kNothingFound,
+     "No failure is excused: $0.", "the baseline could not be compared"},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

@@ -189,8 +189,8 @@ Rechecked TryOtherSalts(const ProtocolDriver& protocol, const scenario::Scenario
 class Rechecker {
  public:
   Rechecker(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-            const Attempt& first)
-      : protocol_(protocol), scenario_(scenario), first_(first) {
+            const Attempt& first, const IsOldFailure& is_old)
+      : protocol_(protocol), scenario_(scenario), first_(first), is_old_(is_old) {
     if (is_saved() && !HasLostInvariant(protocol, scenario)) wanted_ = scenario.finding->violation;
     Note(SummarizeRun(scenario, first.result, protocol.vocabulary()));
     has_whole_run_ &= !first.is_excused;
@@ -292,6 +292,11 @@ class Rechecker {
       rechecked_.others.emplace(kind, name);
       return false;
     }
+    if (const Violation& violation = *run->result.run.violation;
+        is_old_ && is_saved() && !expects_violation() && is_old_(protocol_, other, violation)) {
+      ++rechecked_.old[SignatureOf(violation)];
+      return false;
+    }
     rechecked_.failing = std::move(other);
     rechecked_.failing_run = name;
     return true;
@@ -337,6 +342,7 @@ class Rechecker {
   const ProtocolDriver& protocol_;
   const scenario::Scenario& scenario_;
   const Attempt& first_;
+  const IsOldFailure& is_old_;
   std::string wanted_;  // the violation that fails the test; empty: any
   bool has_fault_ = false;
   bool has_hunted_ = false;
@@ -434,8 +440,8 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
 }
 
 Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                  const Attempt& first, SearchChoice::Depth depth) {
-  if (scenario.flexible.has_value()) return Rechecker(protocol, scenario, first).Run(depth);
+                  const Attempt& first, SearchChoice::Depth depth, const IsOldFailure& is_old) {
+  if (scenario.flexible.has_value()) return Rechecker(protocol, scenario, first, is_old).Run(depth);
   if (HasOtherPrograms(protocol, scenario)) return TryOtherSalts(protocol, scenario, first);
   return {};
 }

@@ -74,11 +74,15 @@ struct Rechecked {
   std::string warning;     // the same, if the search makes up for it
   std::string note;        // for the user; empty if the first run says all
   std::uint64_t runs = 0;  // besides the first
+  std::map<std::string, std::uint64_t> old;  // the failing runs that `is_old` excused, by signature
 };
+// Whether a baseline has the failure of this run too.
+using IsOldFailure =
+    std::function<bool(const ProtocolDriver&, const scenario::Scenario&, const Violation&)>;
 // Decides what `first`, the run of the scenario as written, is worth. If it does not show the bug
 // of a saved finding, searches for that bug.
 Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                  const Attempt& first, SearchChoice::Depth depth);
+                  const Attempt& first, SearchChoice::Depth depth, const IsOldFailure& is_old = {});
 
 }  // namespace stampede::internal
 

@@ -12,6 +12,7 @@ configure_file(runs/shipped_profiles.cc.in ${CMAKE_CURRENT_BINARY_DIR}/shipped_p
 stampede_library(hunt
   HEADERS
     executor.h finding_groups.h
+    baseline/build_pair.h baseline/build_process.h baseline/comparison.h baseline/old_failures.h
     known/groups_by_site.h known/known_findings.h known/same_site.h
     files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
     files/output_file.h files/text_style.h
@@ -31,6 +32,7 @@ stampede_library(hunt
     scoreboard/scoreboard_hunts.h
   SOURCES
     executor.cc finding_groups.cc
+    baseline/build_pair.cc baseline/build_process.cc baseline/comparison.cc baseline/old_failures.cc
     known/groups_by_site.cc known/known_findings.cc known/same_site.cc
     files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
     findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc
@@ -51,7 +53,7 @@ stampede_library(hunt
   PRIVATE_DEPENDS
     absl::hash)
 
-stampede_first_hunt(hunt EXCLUDE "^(scoreboard/|folder/(merge|resume)|process/machine)|_page[.]cc$")
+stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume)|process/machine)|_page[.]cc$")
 
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc

@@ -499,6 +499,24 @@ absl::StatusOr<Shard> ShardFromEnvironment(
       "STAMPEDE_SHARDS nor those of Slurm, Kubernetes or GitLab are set");
 }
 
+absl::StatusOr<ChosenRuns> OpenRunsOf(const Program& program, const ProtocolRegistry& protocols,
+                                      const std::string& protocol, const std::string& options,
+                                      const std::string& defect) {
+  Arguments arguments(program, "", "");
+  arguments.HasNoCommands();
+  Subcommand command = arguments.shared();
+  ChoiceOptions choices(protocols);
+  choices.AddTo(command, program, "--protocol", "");
+  std::vector<std::string> words = SplitShellWords(options);
+  words.insert(words.begin(), {program.typed(), "--protocol", protocol});
+  std::vector<const char*> pointers(words.size());
+  std::ranges::transform(words, pointers.begin(), &std::string::c_str);
+  const auto parsed = arguments.Parse(static_cast<int>(pointers.size()), pointers.data());
+  if (!parsed.ok()) return parsed.status();
+  if (!*parsed) return absl::InvalidArgumentError("they select no runs");
+  return defect.empty() ? choices.Open() : choices.OpenWithDefect(defect == "none" ? "" : defect);
+}
+
 void ShardOptions::AddTo(Subcommand& command) {
   command.Add("--shard", shard_,
               "Split --runs into N parts and execute part I, counted from 0. All shards need the "

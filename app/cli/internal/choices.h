@@ -68,6 +68,8 @@ class ChoiceOptions {
     return protocols_.Find(protocol_);
   }
 
+  const std::string& defect() const { return defect_; }
+
   // An error names the invalid option.
   absl::StatusOr<ChosenRuns> Open() const { return OpenWithDefect(defect_); }
   absl::StatusOr<ChosenRuns> OpenWithDefect(const std::string& defect) const;
@@ -112,6 +114,12 @@ class ChoiceOptions {
   bool ordered_ = false;
   std::string strategy_ = std::string(kPortfolio);
 };
+
+// Opens the runs that `options`, a part of a command line, select. A `defect` replaces theirs, and
+// "none" removes it.
+absl::StatusOr<ChosenRuns> OpenRunsOf(const Program& program, const ProtocolRegistry& protocols,
+                                      const std::string& protocol, const std::string& options,
+                                      const std::string& defect);
 
 // Reads this process's shard from a scheduler's environment variables: our own STAMPEDE_SHARD with
 // STAMPEDE_SHARDS, or the variables of a Slurm array, an indexed Kubernetes job (with

@@ -61,6 +61,8 @@ using CommandFunction = CommandWork(Subcommand& command, const CommandContext& c
   COMMAND("Find bugs", "test", TestCommand, "Hunt a Maelstrom node, using Maelstrom's options")  \
   COMMAND("Find bugs", "explore", ExploreCommand, "Search every schedule of a small cluster")    \
   COMMAND("Find bugs", "run", RunCommand, "Run scenario files and check their expected results") \
+  COMMAND("Find bugs", "compare", CompareCommand,                                                \
+          "List what this build does differently from an earlier one")                           \
   COMMAND("Find bugs", "check", CheckCommand,                                                    \
           "Check whether recorded histories are linearizable, or meet a weaker model")           \
   COMMAND("Understand a finding", "replay", ReplayCommand,                                       \

@@ -25,6 +25,7 @@ FindingReporter::FindingReporter(const Program& program, const ChosenRuns& chose
   ShrinkLimits& limits = options_.shrink.emplace(ShrinkLimitsOf(shrink->time, progress_));
   limits.runs = shrink->runs;
   limits.rules = shrink->rules;
+  limits.is_old = shrink->is_old;
   limits.choices = chosen.choices;
 }
 
@@ -41,7 +42,8 @@ void FindingReporter::AddCommands(FindingReport& report) const {
     report.shrunk_command = program_.Typed("replay " + file);
     report.save_command = program_.Typed("save " + file);
   } else if (const auto& limits = options_.shrink; limits.has_value() && !report.provisional &&
-                                                   !limits->time && limits->rules == nullptr) {
+                                                   !limits->time && limits->rules == nullptr &&
+                                                   !limits->is_old) {
     const std::string runs =
         limits->runs == ShrinkLimits().runs ? "" : absl::StrCat(" --shrink-runs ", limits->runs);
     report.shrunk_command = CommandFor("replay", seed + " --shrunk" + runs);

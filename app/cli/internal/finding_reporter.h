@@ -19,7 +19,7 @@ namespace stampede {
 // `hunt`, `rerun` and --shrunk all use this, so that a seed shrinks to the same run in each.
 class FindingReporter {
  public:
-  // Of `shrink`, only `time`, `runs` and `rules` count; nullopt: nothing is shrunk.
+  // Of `shrink`, only `time`, `runs`, `rules` and `is_old` count; nullopt: nothing is shrunk.
   // REQUIRES: the references outlive this.
   FindingReporter(const Program& program, const ChosenRuns& chosen, const ChildOptions& children,
                   const std::optional<ShrinkLimits>& shrink);

@@ -2,10 +2,13 @@
 #include <algorithm>
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <random>
 #include <set>
 #include <unistd.h>
 
+#include "absl/strings/str_join.h"
+#include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/hunt_text.h"
@@ -58,6 +61,7 @@ struct HuntOptions {
   bool resume_with_this_build = false;
   std::string corpus;
   bool allow_known = false;
+  std::string baseline;
   bool dry_run = false;
   bool sabotage = false;
   std::uint64_t core_hours = 0;
@@ -153,26 +157,31 @@ absl::StatusOr<std::vector<std::string>> SecondCommand(std::vector<std::string> 
   return arguments;
 }
 
-std::optional<ShrinkLimits> ShrinkLimitsOf(const HuntOptions& options) {
+std::optional<ShrinkLimits> ShrinkLimitsOf(const HuntOptions& options, Baseline* baseline) {
   if (options.no_shrink) return std::nullopt;
   return ShrinkLimits{.time = options.shrink_time,
                       .runs = options.shrink_runs.value_or(ShrinkLimits().runs),
-                      .rules = options.corpus.empty() ? nullptr : internal::NewSameSiteRules};
+                      .rules = options.corpus.empty() ? nullptr : internal::NewSameSiteRules,
+                      .is_old = RuleForShrinking(baseline, *options.chosen->protocol)};
 }
 
 // Runs one hunt: opens its folder, makes the runs, reports, and computes the exit code.
 class OneHunt {
  public:
-  explicit OneHunt(const HuntOptions& options)
+  // `baseline` may be null.
+  OneHunt(const HuntOptions& options, Baseline* baseline,
+          std::vector<internal::Caveat> standing_caveats)
       : options_(options),
         program_(options.context.program),
         chosen_(*options.chosen),
         executor_(options.children.executor()),
-        reporter_(program_, chosen_, options.children, ShrinkLimitsOf(options)),
+        baseline_(baseline),
+        reporter_(program_, chosen_, options.children, ShrinkLimitsOf(options, baseline)),
         plan_(options.plan),
         second_(SecondCommand(options.context.typed)),
-        standing_caveats_(internal::CaveatsOf(*chosen_.runs)),
-        known_({options.corpus, chosen_.protocol, chosen_.choices.defect, options.allow_known}) {
+        standing_caveats_(std::move(standing_caveats)),
+        known_({options.corpus, chosen_.protocol, chosen_.choices.defect,
+                options.allow_known && options.baseline.empty(), RuleForScenarios(baseline)}) {
     const std::vector<std::string>& typed = options.context.own_words;
     for (std::size_t i = 1; i < typed.size(); ++i)
       line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
@@ -185,6 +194,7 @@ class OneHunt {
     }
     if (options_.human()) {
       std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices)
+                << (baseline_ == nullptr ? "" : baseline_->Introduction())
                 << ShowCaveats(standing_caveats_, style_);
       if (!chosen_.start.empty()) {
         const RunSpec spec = chosen_.runs->SpecOf(0);
@@ -227,6 +237,7 @@ class OneHunt {
     Note(recorder.unwritten());
     const HuntState& state = recorder.state();
     line_.Clear();
+    if (baseline_ != nullptr) baseline_errors_ = baseline_->Errors();
     // A finding comes first.
     const bool has_found = !result.findings.empty();
     if (options_.human() && !has_found) ShowWhatWasDone(result, state);
@@ -238,7 +249,7 @@ class OneHunt {
                          std::string(reports.status().message())});
     }
     if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
-    if (!needless_.empty() || !known_.results().allowed_runs.empty())
+    if (!needless_.empty() || !baseline_errors_.empty() || !known_.results().allowed_runs.empty())
       recorder.SetConditions(Conditions());
     const internal::Verdict verdict = VerdictOn(result, state);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
@@ -294,6 +305,7 @@ class OneHunt {
     const absl::Status status =
         known_.Run(options_.children.limits(), ListenForInterrupts(),
                    [this](const CorpusVerdict& verdict) { ShowKnown(verdict); });
+    if (!known_.unwritten().ok()) LogInfo(std::string(known_.unwritten().message()));
     if (status.ok() && known_.Stop(plan_) && options_.human()) {
       std::cout << "A known finding fails, so the hunt stops. Use --keep-going or --allow-known to "
                    "continue.\n";
@@ -317,7 +329,7 @@ class OneHunt {
                                    "a corpus entry is stale"});
     }
     if (options_.human()) {
-      const bool bad = StillFails(verdict);
+      const bool bad = StillFails(verdict) && !verdict.is_old;
       std::cout << "Known finding "
                 << Colored(bad ? style_.red : style_.green, ShowVerdict(verdict), style_) << "\n";
       if (bad) {
@@ -360,6 +372,8 @@ class OneHunt {
     plan_.on_nondeterminism = [&](const Nondeterminism& found) {
       recorder.OnNondeterminism(found);
     };
+    if (baseline_ != nullptr)
+      plan_.is_old = [this](const RunOutcome& run) { return baseline_->IsOld(*chosen_.runs, run); };
     plan_.on_tick = [&] { stories.Tick(); };
     const auto progress = [&](const HuntProgress& now) {
       recorder.OnProgress(now);
@@ -391,9 +405,7 @@ class OneHunt {
                 << performance << ShowRunsMade(result, verdict, state)
                 << ShowVerdict(result, verdict, style_)
                 << (known_.results().allowed_runs.size() == result.findings.size()
-                        ? "All findings are known to the corpus. They were matched by invariant "
-                          "and causes, "
-                          "so a new bug\nthat fails in the same way cannot be told apart.\n"
+                        ? "All findings are known to the corpus.\n"
                         : "")
                 << ShowOverview(internal::OverviewOf(result.findings, *chosen_.runs),
                                 reporter_.CommandFor("replay", "SEED --shrunk"));
@@ -481,6 +493,8 @@ class OneHunt {
       const bool known = known_.Knows(group.id);
       Note(known_.Add(group, *chosen_.runs, executor_));
       if (known_.Allows(group)) allowed_.insert(group.report.signature);
+      const auto first = baseline_ == nullptr ? Baseline::FirstDifference()
+                                              : baseline_->FirstDifferenceIn(group.report);
       if (options_.human()) {
         std::cout << "\n"
                   << (known ? "Known, as " + group.id + " of the corpus" +
@@ -490,8 +504,9 @@ class OneHunt {
                                   ":\n"
                             : "")
                   << reporter_.Show(group.report, options_.whole_findings);
-        if (options_.allow_known && !known && !group.report.needs.has_value() &&
-            !IsKnownByPlace(*group.report.outcome.violation))
+        if (!first.lines.empty()) std::cout << "\n" << absl::StrJoin(first.lines, "\n") << "\n";
+        if (options_.allow_known && options_.baseline.empty() && !known &&
+            !group.report.needs.has_value() && !IsKnownByPlace(*group.report.outcome.violation))
           std::cout
               << "Only a fully shrunk finding can be matched with the corpus, so runs that are not "
                  "in it count as new. Raise --shrink-runs, and do not use --shrink-for or "
@@ -500,8 +515,10 @@ class OneHunt {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;
         json["known"] = known;
+        if (!first.json.is_null()) json["first_difference"] = first.json;
         std::cout << JsonLine(Json{{"finding", json}}) << "\n";
       }
+      first_differences_[group.report.signature] = first.lines;
       reports.push_back(std::move(group.report));
     }
     if (finished->untold_kinds > 0) {
@@ -542,7 +559,8 @@ class OneHunt {
                                     .allowed = allowed_,
                                     .corpus = known_.results(),
                                     .expects_finding = options_.expect_finding,
-                                    .seconds = state.seconds}),
+                                    .seconds = state.seconds,
+                                    .first_differences = first_differences_}),
                  std::cout);
     } else {
       Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
@@ -573,7 +591,7 @@ class OneHunt {
         .is_shard = options_.shard.has_value(),
         .has_time_limit = plan_.time.has_value(),
         .corpus = known_.results()};
-    for (const auto* more : {&unusable_entries_, &needless_})
+    for (const auto* more : {&unusable_entries_, &needless_, &baseline_errors_})
       conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
   }
@@ -609,6 +627,7 @@ class OneHunt {
   const Program& program_;
   const ChosenRuns& chosen_;
   const Executor executor_;
+  Baseline* const baseline_;
   FindingReporter reporter_;
   HuntPlan plan_;
   const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
@@ -621,9 +640,11 @@ class OneHunt {
   std::vector<internal::Caveat> failed_;    // reports and files that could not be made
   std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
   bool is_defect_needless_ = false;         // all do not
+  std::vector<internal::Caveat> baseline_errors_;
   KnownFindings known_;
   std::vector<internal::Caveat> unusable_entries_;  // of the corpus
   std::set<std::string> allowed_;  // the signatures of the groups that --allow-known accepts
+  std::map<std::string, std::vector<std::string>> first_differences_;  // by signature
 };
 
 // Hunts for two seconds and estimates how much a full hunt would cover.
@@ -661,8 +682,11 @@ void NoteWhatHasNoEffect(Subcommand& command, const HuntOptions& options) {
   command.OnlyIf({"--repeat-every"}, unless(options.check_determinism), "with --check-determinism");
   command.OnlyIf({"--exit-zero"}, unless(options.expect_finding), "with --expect-finding");
   const std::vector<std::string> of_findings = {
-      "--out",     "--resume",         "--corpus",    "--history",        "--coverage",
-      "--require", "--expect-finding", "--exit-zero", "--allow-undecided"};
+      "--out",     "--resume",         "--corpus",    "--history",         "--coverage",
+      "--require", "--expect-finding", "--exit-zero", "--allow-undecided", "--baseline"};
+  command.OnlyIf(
+      {"--allow-known"}, [&options] { return options.baseline.empty(); },
+      "with --baseline, which decides what is old");
   command.OnlyIf(of_findings, unless(options.dry_run), "with --dry-run");
   command.OnlyIf(of_findings, unless(options.sabotage), "with --sabotage");
 }
@@ -712,6 +736,9 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
 
 void AddVerdict(Subcommand& command, HuntOptions& options) {
   command.Group("Verdict");
+  command.Add(
+      "--baseline", options.baseline,
+      std::string(kBaselineHelp) + ". Failures that it has too are counted, but are no findings");
   command.AddFlag("--sabotage", options.sabotage,
                   "Test the invariants: inject several generic bugs from outside the protocol, and "
                   "hunt each. Exit code 1 if one goes unnoticed");
@@ -746,7 +773,8 @@ void AddLongHunts(Subcommand& command, HuntOptions& options) {
            "A directory of earlier findings. The hunt runs them first and adds new ones")
       .IsFolder();
   command.AddFlag("--allow-known", options.allow_known,
-                  "Show findings that are already in the corpus, but do not count them");
+                  "Show findings that seem to be in the corpus, but do not count them. This is a "
+                  "guess: prefer --baseline");
   command.AddFlag("--dry-run", options.dry_run,
                   "Hunt for two seconds and estimate what --core-hours would cover");
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");
@@ -762,7 +790,12 @@ int RunHunt(const HuntOptions& options) {
     return ShowSabotageAudit(*options.chosen, options.plan, options.children.executor(),
                              options.format, options.context.program);
   }
-  return options.dry_run ? DryRun(options) : OneHunt(options).Run();
+  if (options.dry_run) return DryRun(options);
+  std::vector<internal::Caveat> caveats = internal::CaveatsOf(*options.chosen->runs);
+  const auto baseline =
+      StartBaseline(options.baseline, options.context, &*options.chosen, options.children, caveats);
+  if (!baseline.ok()) return RefuseInput(baseline.status(), "--baseline");
+  return OneHunt(options, baseline->get(), std::move(caveats)).Run();
 }
 
 }  // namespace
@@ -775,6 +808,8 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   command.AddExample("--for 8h --keep-going -o found",
                      "Hunt overnight, and save a scenario and a report for each kind of failure");
 
+  command.AddExample("--runs 1000 --baseline old/my-log",
+                     "Fail only for what an earlier build does not have too");
   if (context.takes_node) {
     command.AddExample(
         R"(--node "python3 node.py")",

@@ -83,7 +83,8 @@ std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   std::vector<ProjectTemplate> files;
   for (const std::string_view folder : {kind, std::string_view("common")}) {
     for (const ProjectTemplate& file : ProjectTemplates()) {
-      if (file.folder != folder || (folder != kind && IsLanguage(kind))) continue;
+      const bool is_of_cpp = folder != kind && !file.path.ends_with("pull-request.yml");
+      if (file.folder != folder || (is_of_cpp && IsLanguage(kind))) continue;
       const bool replaced = std::any_of(files.begin(), files.end(),
                                         [&](const auto& other) { return other.path == file.path; });
       if (!replaced) files.push_back(file);
@@ -207,9 +208,9 @@ std::span<const ProjectKind> ProjectKinds() {
 
 std::span<const ProjectKind> ProjectLanguages() {
   static constexpr ProjectKind kLanguages[] = {
-      {"python", "a primary and its backups", "answers-before-sync"},
-      {"go", "a primary and its backups", "answers-before-sync"},
-      {"binary", "an unmodified server, with its client", ""},
+      {"python", "a primary and its backups", "answers-before-sync", "git python3"},
+      {"go", "a primary and its backups", "answers-before-sync", "git golang-go"},
+      {"binary", "an unmodified server, with its client", "", "git redis-server python3-redis"},
   };
   return kLanguages;
 }
@@ -256,6 +257,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
     return Replaced(text, {{"ProtocolName", names->type},
                            {"protocol_name", names->program},
                            {"PROTOCOL_NAME", guard},
+                           {"project-packages", {kind->packages.data(), kind->packages.size()}},
                            {"planted-defect", {kind->defect.data(), kind->defect.size()}}});
   };
   for (const ProjectTemplate& file : files) {

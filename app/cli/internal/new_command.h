@@ -16,12 +16,14 @@
 namespace stampede {
 
 struct ProjectKind {
-  std::string_view name;    // the name of its folder in cli/templates
-  std::string_view what;    // a short description
-  std::string_view defect;  // the name of its planted defect
+  std::string_view name;              // the name of its folder in cli/templates
+  std::string_view what;              // a short description
+  std::string_view defect;            // the name of its planted defect
+  std::string_view packages = "git";  // that its CI job installs, besides those for Stampede
 };
 std::span<const ProjectKind> ProjectKinds();
-// The projects in other languages than C++, one for each. They have none of the common files.
+// The projects in other languages than C++, one for each. Of the common files they have only
+// the workflow for pull requests.
 std::span<const ProjectKind> ProjectLanguages();
 
 // A project's names in code. "my-store", "my_store" and "MyStore" all give the type MyStore and the

@@ -1,6 +1,5 @@
 // `stampede rerun`: repeats the failing runs of a hunt with this build. No rule can tell which of
 // them are one bug, but a fix can: those that still fail have another.
-#include <algorithm>
 #include <iostream>
 
 #include "stampede/cli/internal/finding_reporter.h"
@@ -21,26 +20,14 @@ struct RerunOptions {
 };
 
 // The runs that the hunt's options select.
-absl::StatusOr<ChosenRuns> OpenRunsOf(const HuntDescription& hunt, const std::string& defect,
-                                      const CommandContext& context) {
+absl::StatusOr<ChosenRuns> OpenRunsOfHunt(const HuntDescription& hunt, const std::string& defect,
+                                          const CommandContext& context) {
   if (const auto found = context.protocols.Find(hunt.protocol); !found.ok()) {
     return absl::InvalidArgumentError(
         std::string(found.status().message()) +
         ". Use the program that hunted, with the same --node, --cluster or --maelstrom");
   }
-  Arguments arguments(context.program, "", "");
-  arguments.HasNoCommands();
-  Subcommand command = arguments.shared();
-  ChoiceOptions choices(context.protocols);
-  choices.AddTo(command, context.program, "--protocol", "");
-  std::vector<std::string> words = SplitShellWords(hunt.options);
-  words.insert(words.begin(), {context.program.typed(), "--protocol", hunt.protocol});
-  std::vector<const char*> pointers(words.size());
-  std::ranges::transform(words, pointers.begin(), &std::string::c_str);
-  const auto parsed = arguments.Parse(static_cast<int>(pointers.size()), pointers.data());
-  if (!parsed.ok()) return parsed.status();
-  if (!*parsed) return absl::InvalidArgumentError("they select no runs");
-  return defect.empty() ? choices.Open() : choices.OpenWithDefect(defect == "none" ? "" : defect);
+  return OpenRunsOf(context.program, context.protocols, hunt.protocol, hunt.options, defect);
 }
 
 struct Repeated {
@@ -94,7 +81,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   LetChildrenPrintToError(!human);
   auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto chosen = OpenRunsOf(merged->hunt, options.defect, context);
+  const auto chosen = OpenRunsOfHunt(merged->hunt, options.defect, context);
   if (!chosen.ok()) return RefuseInput(chosen.status(), "the options of the hunt");
   if (std::erase_if(merged->findings, [](const auto& one) { return !one.outcome.has_value(); }) > 0)
     LogInfo("runs that were not deterministic are left out: only a new hunt checks that");

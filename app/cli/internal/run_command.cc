@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "absl/strings/str_replace.h"
+#include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
@@ -22,6 +23,7 @@ struct ScenarioOptions {
   std::optional<std::uint64_t> jobs;
   std::string format = "human";
   ScenarioTrace trace;
+  std::string baseline;
   bool update = false;
   bool verbose = false;
   std::string timeout = "60s";
@@ -137,7 +139,8 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
   if (!result.replay_command.empty())
     std::cout << "      Replay: " << result.replay_command << "\n";
   if (!result.found_by_hunt.empty())
-    std::cout << "      While another bug is open, --search near leaves out the hunt.\n";
+    std::cout
+        << "      While another bug is open, pass a --baseline that has it, or --search near.\n";
   ShowWarnings(result);
   if (!result.explains_idle) ShowSteps(result.idle, "had no effect");
   for (const std::string& line : result.explanation) std::cout << line << "\n";
@@ -180,6 +183,14 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   const std::vector<std::string>& files = list->files;
   ScenarioTrace trace = options.trace;
   trace.story = LogsDebug();
+  std::vector<internal::Caveat> caveats;
+  const auto baseline =
+      StartBaseline(options.baseline, context, nullptr, options.children, caveats);
+  if (!baseline.ok()) return RefuseInput(baseline.status(), "--baseline");
+  for (const internal::Caveat& caveat : caveats) LogInfo(caveat.text);
+  if (*baseline != nullptr && options.format == "human")
+    std::cout << (*baseline)->Introduction() << std::flush;
+  trace.is_old = RuleForScenarios(baseline->get());
   const auto command = [&](const std::string& file, const std::string& option) {
     return context.program.Typed("run " + ShellWord(file) + " " + option +
                                  options.children.Arguments());
@@ -225,6 +236,10 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   for (const std::string& unread : list->unread) {
     evidence.caveats.push_back({RefuseInput(absl::InvalidArgumentError(unread)), "unread", unread});
   }
+  if (*baseline != nullptr) {
+    for (const internal::Caveat& caveat : (*baseline)->Errors())
+      LogError(evidence.caveats.emplace_back(caveat).text);
+  }
   return internal::Decide(std::move(evidence)).code;
 }
 
@@ -259,6 +274,10 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
   command.Add("--search", options->trace.search,
               "How far to search if the steps of a saved finding pass: full, near (without the "
               "short hunt) or none. The name of a run, such as hunt:17, replays that run");
+  command.Add(
+      "--baseline", options->baseline,
+      std::string(kBaselineHelp) +
+          ". If the search of a saved finding meets a failure that it has too, the test goes on");
   command.AddFlag("--verbose", options->verbose,
                   "Also list the steps that were not reached because of an expected violation");
   command.AddFlag("--whole", options->trace.whole,

@@ -199,6 +199,7 @@ std::vector<std::string> SplitShellWords(std::string_view line) {
   end_word();
   TakeNodeOption(words);
   TakeNodeOption(words, "--cluster");
+  TakeNodeOption(words, "--baseline");
   MaelstromOptions::TakeFrom(words);
   return words;
 }

@@ -52,8 +52,8 @@ std::string Colored(std::string_view color, std::string_view text, const Style& 
 
 // Returns `text` as one shell word, quoted if necessary.
 std::string ShellWord(std::string_view text);
-// Splits a command line from a file into words. Leaves out --node, --cluster and --maelstrom with
-// its options, because a file must not choose what is executed.
+// Splits a command line from a file into words. Leaves out --node, --cluster, --baseline and
+// --maelstrom with its options, because a file must not choose what is executed.
 std::vector<std::string> SplitShellWords(std::string_view line);
 // Quotes each of those words again, so that the shell interprets no special character in it.
 std::string ShellWords(std::string_view line);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "stampede/core/json.h"
+#include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/files/output_file.h"
@@ -185,6 +186,10 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
     result.warnings.push_back("A run of the search violates " + violation +
                               ", which may be another bug. Replay it: " + command(run));
   }
+  for (const auto& [signature, runs] : rechecked.old) {
+    result.warnings.push_back("Old failure, which the baseline has too, in " +
+                              Counted(runs, "run", "runs") + " of the search: " + signature);
+  }
   if (!rechecked.warning.empty()) result.warnings.push_back(rechecked.warning);
   if (rechecked.stale.empty()) return;
   if (ran.run.violation.has_value() || !ran.stuck.empty()) {
@@ -245,7 +250,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   }
   internal::Rechecked rechecked;
   if (!replays_search && (trace.runs == 1 || (scenario->flexible.has_value() && result.passed())))
-    rechecked = internal::Recheck(protocol, *scenario, *attempt, search->depth);
+    rechecked = internal::Recheck(protocol, *scenario, *attempt, search->depth, trace.is_old);
   if (rechecked.failing.has_value()) {
     *scenario = *rechecked.failing;
     attempt = RunAndJudge(protocol, *scenario, false, trace, result, traced);

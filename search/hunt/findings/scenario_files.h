@@ -71,6 +71,9 @@ struct ScenarioTrace {
   std::function<std::string(const std::string& file, const std::string& search)> search_command =
       nullptr;
   bool whole = false;  // a failure's timeline has all steps and fields
+  // Optional. Whether a baseline has this failure of a saved finding's search too.
+  std::function<bool(const ProtocolDriver&, const scenario::Scenario&, const Violation&)> is_old =
+      nullptr;
 };
 
 // Runs one file. If the file says that the run passes without its defect, also runs that variant.

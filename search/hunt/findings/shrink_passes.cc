@@ -73,6 +73,42 @@ void RestoreExam(Shrinker& shrinker) {
   shrinker.Rewrite(std::move(variant));
 }
 
+// Most of these schedules are replaced by another run, so only the best is reduced thoroughly.
+void SketchSchedule(Shrinker& shrinker) {
+  auto schedule = shrinker.ReduceAsSchedule(shrinker.best_timed().scenario, /*is_thorough=*/false);
+  if (!schedule.has_value()) return;
+  // The result will have the default settings if it can, and they may add steps such as syncs.
+  Scenario plain = schedule->scenario;
+  plain.options = Scenario().options;
+  plain.knobs.clear();
+  if (plain != schedule->scenario && shrinker.Fails(plain)) schedule->scenario = std::move(plain);
+  shrinker.Offer(*std::move(schedule));
+}
+
+// Finding the bits of a stated lie costs more than the rest of a run, so this comes first.
+void RemoveLiars(Shrinker& shrinker) {
+  Scenario best = shrinker.best().scenario;
+  const bool is_better = scenario::edits::RemoveByzantineFaults(best, [&](Scenario fewer) {
+    if (fewer == best || shrinker.budget().IsStopped() || !shrinker.Fails(fewer)) return false;
+    best = std::move(fewer);
+    return true;
+  });
+  if (is_better) shrinker.Rewrite(std::move(best));
+}
+
+void FinishBest(Shrinker& shrinker) {
+  if (!shrinker.best().finished) shrinker.Improve(shrinker.best());
+}
+
+void AddMargins(Shrinker& shrinker) {
+  const std::string& invariant = shrinker.violation().invariant;
+  if (IsFatal(invariant) || invariant == kStormName) return;
+  const Scenario& best = shrinker.best().scenario;
+  shrinker.Rewrite(WithMargins(best, shrinker.guard().MaxJump(best), [&](const Scenario& variant) {
+    return !shrinker.budget().IsStopped() && shrinker.Fails(variant);
+  }));
+}
+
 namespace {
 
 // A protocol may be wrong with fewer replicas, unless its own hunts have fewer.
@@ -86,18 +122,6 @@ bool IsConfirmed(const Shrinker& shrinker) {
   const bool is_tiny =
       shrinker.best().scenario.manual_timers && !shrinker.waits() && cost.lines <= kTinyRun;
   return is_tiny || (shrinker.confirmations() >= 2 && cost.replicas <= kUsualMinReplicas);
-}
-
-// Most of these schedules are replaced by another run, so only the best is reduced thoroughly.
-void SketchSchedule(Shrinker& shrinker) {
-  auto schedule = shrinker.ReduceAsSchedule(shrinker.best_timed().scenario, /*is_thorough=*/false);
-  if (!schedule.has_value()) return;
-  // The result will have the default settings if it can, and they may add steps such as syncs.
-  Scenario plain = schedule->scenario;
-  plain.options = Scenario().options;
-  plain.knobs.clear();
-  if (plain != schedule->scenario && shrinker.Fails(plain)) schedule->scenario = std::move(plain);
-  shrinker.Offer(*std::move(schedule));
 }
 
 void FinishSchedule(Shrinker& shrinker) {
@@ -132,21 +156,6 @@ void ReduceTimed(Shrinker& shrinker) {
 // A search needs to know which faults matter.
 void ReduceTimedUnlessSchedule(Shrinker& shrinker) {
   if (!shrinker.best().scenario.manual_timers || shrinker.waits()) ReduceTimed(shrinker);
-}
-
-// Finding the bits of a stated lie costs more than the rest of a run, so this comes first.
-void RemoveLiars(Shrinker& shrinker) {
-  Scenario best = shrinker.best().scenario;
-  const bool is_better = scenario::edits::RemoveByzantineFaults(best, [&](Scenario fewer) {
-    if (fewer == best || shrinker.budget().IsStopped() || !shrinker.Fails(fewer)) return false;
-    best = std::move(fewer);
-    return true;
-  });
-  if (is_better) shrinker.Rewrite(std::move(best));
-}
-
-void FinishBest(Shrinker& shrinker) {
-  if (!shrinker.best().finished) shrinker.Improve(shrinker.best());
 }
 
 constexpr ShrinkPass kPassesOfWalk[] = {{SketchSchedule, ShrinkPass::kInspection, 1}};
@@ -327,15 +336,6 @@ void MakeReadable(Shrinker& shrinker) {
   }
   shrinker.Rewrite(ReadableSchedule(
       std::move(schedule), [&](const Scenario& variant) { return shrinker.Judge(variant); }));
-}
-
-void AddMargins(Shrinker& shrinker) {
-  const std::string& invariant = shrinker.violation().invariant;
-  if (IsFatal(invariant) || invariant == kStormName) return;
-  const Scenario& best = shrinker.best().scenario;
-  shrinker.Rewrite(WithMargins(best, shrinker.guard().MaxJump(best), [&](const Scenario& variant) {
-    return !shrinker.budget().IsStopped() && shrinker.Fails(variant);
-  }));
 }
 
 constexpr ShrinkPass kPassesOfSteps[] = {

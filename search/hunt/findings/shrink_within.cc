@@ -221,7 +221,8 @@ class ShrinkReporter {
 absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
                                           const ProtocolDriver& protocol,
                                           const Scenario& scenario) {
-  const internal::ShrinkPlan plan = internal::ShrinkPlanOf(protocol);
+  const internal::ShrinkPlan plan =
+      limits.plan != nullptr ? *limits.plan : internal::ShrinkPlanOf(protocol);
   internal::ShrinkBudget budget(limits, plan, scenario.steps.size());
   internal::Shrinker shrinker(limits, protocol, plan, budget);
   if (auto status = shrinker.Begin(scenario); !status.ok()) return status;

@@ -45,6 +45,9 @@ struct ShrinkLimits {
   std::optional<Strategy> found_by = {};  // it is likely to find the failure again
   // Null: any run with the same invariant and kind is the same failure.
   std::unique_ptr<internal::ShrinkRules> (*rules)(internal::Shrinker&) = nullptr;
+  // Optional. Whether a baseline fails alike in this variant, which then shows an old bug.
+  std::function<bool(const scenario::Scenario&, const Violation&)> is_old = {};
+  const internal::ShrinkPlan* plan = nullptr;  // null: that of the protocol's adapter
 };
 
 struct ShrinkReport {

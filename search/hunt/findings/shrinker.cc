@@ -94,6 +94,7 @@ ScenarioResult Shrinker::Judge(const Scenario& variant) {
   if (!its.has_value() || SignatureOf(*its) != SignatureOf(violation())) return result;
   if (!IsAlike(result.run) || !guard_->KeepsPromise(variant) || !rules_->Admits(variant, *its))
     return {};
+  if (limits_.is_old && limits_.is_old(variant, *its)) return {};
   return result;
 }
 

@@ -49,6 +49,10 @@ void ReplaceDropsWithCuts(Shrinker& shrinker);
 void ReplaceEndsWithDurations(Shrinker& shrinker);
 void TakeOutExam(Shrinker& shrinker);
 void RestoreExam(Shrinker& shrinker);
+void RemoveLiars(Shrinker& shrinker);
+void SketchSchedule(Shrinker& shrinker);
+void FinishBest(Shrinker& shrinker);
+void AddMargins(Shrinker& shrinker);
 
 // Which runs are the same failure: here, all with the same invariant and kind. ShrinkLimits::rules
 // may supply stricter ones.

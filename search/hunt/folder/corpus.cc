@@ -59,14 +59,19 @@ absl::StatusOr<scenario::Scenario> ReadScenario(const std::string& folder,
 }
 
 absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
-                                               const std::string& trace) {
+                                               const std::string& trace,
+                                               const internal::IsOldFailure& is_old) {
   ReplayChoices choices;
   choices.tolerant = true;
-  const auto replayed = protocol.Replay(trace, choices, {});
+  scenario::Scenario scenario;
+  RunOutputs outputs;
+  if (is_old) outputs.scenario = &scenario;
+  const auto replayed = protocol.Replay(trace, choices, outputs);
   if (!replayed.ok()) return replayed.status();
   CorpusVerdict verdict;
   if (replayed->outcome.violation.has_value()) {
     verdict.violation = replayed->outcome.violation->invariant;
+    verdict.is_old = is_old && is_old(protocol, scenario, *replayed->outcome.violation);
   }
   verdict.skipped = replayed->skipped;
   verdict.decisions = replayed->decisions;
@@ -78,7 +83,8 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
                                              const ProtocolDriver& protocol,
                                              const scenario::Scenario& scenario,
                                              const ChildLimits& limits, bool searches,
-                                             EntryUpdate update) {
+                                             EntryUpdate update,
+                                             const internal::IsOldFailure& is_old) {
   using Depth = internal::SearchChoice::Depth;
   CorpusVerdict verdict;
   verdict.entry = entry;
@@ -94,6 +100,7 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     if (const auto& violation = result->run.violation) {
       verdict.violation = violation->invariant;
       verdict.failing_run = rechecked.failing_run;
+      verdict.is_old = is_old && is_old(protocol, rechecked.failing.value_or(scenario), *violation);
       if (update != nullptr)
         update(protocol, rechecked.failing.value_or(scenario), *violation, verdict.entry);
     }
@@ -173,6 +180,11 @@ absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
   return true;
 }
 
+absl::Status MarkAsFixed(const std::string& corpus, CorpusEntry entry) {
+  entry.fixed = UtcNow();
+  return WriteFile(FolderOf(corpus, entry) + "/" + kEntryFile, JsonText(ToJson(entry)));
+}
+
 absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entry) {
   auto status = internal::RemoveReport(FolderOf(corpus, entry));
   return status.ok() ? internal::SyncFolder(corpus + "/" + entry.protocol) : status;
@@ -180,7 +192,7 @@ absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entr
 
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits, bool searches,
-                       EntryUpdate update) {
+                       EntryUpdate update, const internal::IsOldFailure& is_old) {
   CorpusVerdict verdict;
   verdict.entry = entry;
   const std::string folder = FolderOf(corpus, entry);
@@ -198,9 +210,9 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
     verdict.entry.invariant = scenario->finding->violation;
     verdict.entry.signature.replace(0, entry.invariant.size(), verdict.entry.invariant);
   }
-  const auto result =
-      scenario.ok() ? RecheckInChild(verdict.entry, protocol, *scenario, limits, searches, update)
-                    : scenario.status();
+  const auto result = scenario.ok() ? RecheckInChild(verdict.entry, protocol, *scenario, limits,
+                                                     searches, update, is_old)
+                                    : scenario.status();
   if (!result.ok()) {
     verdict.error = std::string(result.status().message());
   } else {
@@ -217,7 +229,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   CallOptions options;
   options.limits = limits;
   const auto called = CallInChild(
-      [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace)); }, options);
+      [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace, is_old)); }, options);
   if (!called.ok()) return verdict;
   verdict.is_of_trace = true;
   if (called->death.has_value()) {
@@ -227,6 +239,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   const auto replayed = internal::ReadResult<CorpusVerdict>(called->value);
   if (!replayed.ok()) return verdict;
   if (!verdict.error.empty()) verdict.stale = std::exchange(verdict.error, "");
+  verdict.is_old = replayed->is_old;
   verdict.skipped = replayed->skipped;
   verdict.decisions = replayed->decisions;
   judge(replayed->violation);
@@ -247,7 +260,13 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   if (!verdict.error.empty()) return text + "cannot be run: " + verdict.error;
   const std::string stale =
       verdict.stale.empty() ? "" : "its " + kScenarioFile + " is stale. " + verdict.stale;
-  if (verdict.fails) return text + "still fails" + (stale.empty() ? "" : ", but " + stale);
+  if (verdict.is_old) text += "as on the baseline, it ";
+  if (verdict.fails) {
+    const bool is_back = !entry.fixed.empty() && !verdict.is_of_trace;
+    return text +
+           (is_back ? "fails again, after it was seen fixed at " + entry.fixed : "still fails") +
+           (stale.empty() ? "" : ", but " + stale);
+  }
   if (!stale.empty())
     return text +
            (verdict.violation.empty() ? "" : "now violates " + verdict.violation + ", and ") +

@@ -14,6 +14,7 @@
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/regression/regression.h"
 
 namespace stampede {
 
@@ -36,8 +37,9 @@ struct CorpusEntry {
   // as this build computes them from the scenario.
   std::vector<std::string> signatures = {};
   std::vector<std::string> path = {};  // see FailureSite; RunEntry() sets it
+  std::string fixed = {};  // UTC: when a hunt first saw its scenario pass; empty: none has
   STAMPEDE_FIELDS(CorpusEntry, id, protocol, defect, signature, invariant, summary, run_seed,
-                  actions, replay_command, added, tells_causes, signatures, path)
+                  actions, replay_command, added, tells_causes, signatures, path, fixed)
 };
 
 // The entries of `protocol` (empty: of all protocols), sorted by id. A missing folder has none.
@@ -50,6 +52,8 @@ std::string FolderOf(const std::string& corpus, const CorpusEntry& entry);
 // hunts may add at once.
 absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
                                  const FindingReport& report);
+// Stores that the entry's bug is fixed, so that nothing excuses its return.
+absl::Status MarkAsFixed(const std::string& corpus, CorpusEntry entry);
 absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entry);
 
 // The result of running an entry with this build.
@@ -64,8 +68,9 @@ struct CorpusVerdict {
   std::string stale = {};        // why its scenario no longer fits the code; empty if it fits
   std::string failing_run = {};  // of the search, if only that fails: see Rechecked
   bool is_of_trace = false;      // the scenario has not failed, so the trace was replayed
+  bool is_old = false;           // a baseline has its failure too
   STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale,
-                  failing_run, is_of_trace)
+                  failing_run, is_of_trace, is_old)
 };
 // Updates an entry from the run in which it still fails. It is called in a child.
 using EntryUpdate = void (*)(const ProtocolDriver&, const scenario::Scenario& failing,
@@ -74,7 +79,8 @@ using EntryUpdate = void (*)(const ProtocolDriver&, const scenario::Scenario& fa
 // With `searches`, also searches near the scenario, as `run --search near` does.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits,
-                       bool searches = false, EntryUpdate update = nullptr);
+                       bool searches = false, EntryUpdate update = nullptr,
+                       const internal::IsOldFailure& is_old = {});
 // The file and, unless empty, the option with which `replay` shows the violation of the verdict.
 std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
                                                  const CorpusVerdict& verdict);

@@ -56,8 +56,9 @@ struct CorpusResults {
   struct FailingEntry {
     std::string id;
     std::string text;         // see ShowVerdict()
-    bool is_allowed = false;  // by --allow-known
-    STAMPEDE_FIELDS(FailingEntry, id, text, is_allowed)
+    bool is_allowed = false;  // by --allow-known, or because it `is_old`
+    bool is_old = false;      // a baseline has its failure too
+    STAMPEDE_FIELDS(FailingEntry, id, text, is_allowed, is_old)
   };
   std::uint64_t entries_run = 0;
   std::vector<FailingEntry> failing;

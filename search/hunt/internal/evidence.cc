@@ -51,6 +51,26 @@ class HuntCaveats {
     AcceptIf(demands_.allowance.Covers(totals_.undecided, totals_.runs));
   }
 
+  // An old failure ends its run, and with it whatever a new bug would have done later.
+  void AddOldFailures() {
+    constexpr std::uint64_t kFew = 100;
+    const std::span<const RunNote> notes = totals_.notes.Of(CaveatKind::kOldFailure);
+    std::uint64_t all = 0;
+    for (const RunNote& note : notes) all += note.due;
+    if (all == 0) return;
+    const double share =
+        static_cast<double>(all) / static_cast<double>(std::max(totals_.runs, all));
+    const std::string ended =
+        Counted(all, "run", "runs") + Decimal(share < 0.1 ? " (%.2g%%)" : " (%.0f%%)", 100 * share);
+    for (const RunNote& note : notes) {
+      Add(CaveatKind::kOldFailure, {note.subject, Counted(note.due, "run", "runs"), ended},
+          LookAt(note.run_seed));
+    }
+    caveats_.back().advice.push_back("Old failures ended " + ended +
+                                     " early, and can mask a new bug in those.");
+    if (all >= totals_.runs && all >= kFew) Add(CaveatKind::kOnlyOldFailures);
+  }
+
   // An invariant that judges answers has checked nothing if it saw none.
   void AddUnjudged() {
     const AnswerCounts& counts = totals_.answers;
@@ -268,10 +288,20 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     Caveat& caveat =
         evidence.caveats.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
     for (const auto& entry : failing)
-      caveat.advice.push_back(entry.text + (entry.is_allowed ? " (allowed by --allow-known)" : ""));
+      caveat.advice.push_back(
+          entry.text + (entry.is_allowed && !entry.is_old ? " (allowed by --allow-known)" : ""));
+  }
+  if (!demands.corpus.allowed_runs.empty()) {
+    evidence.caveats.push_back(
+        {kNothingFound,
+         "known findings",
+         "--allow-known excused " + Counted(demands.corpus.allowed_runs.size(), "run", "runs") +
+             " by a guess: a new bug that fails in the same way cannot be told apart.",
+         {"--baseline decides by running an earlier build: see docs/ci.md."}});
   }
   caveats.AddUnfinished();
   caveats.AddUndecided();
+  caveats.AddOldFailures();
   for (Caveat& caveat : CaveatsOf(result.totals.notes, demands.replay_command))
     evidence.caveats.push_back(std::move(caveat));
   if (result.findings.empty()) {

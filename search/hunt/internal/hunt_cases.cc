@@ -23,6 +23,9 @@ std::vector<JunitCase> CasesOf(const EndedHunt& hunt) {
                    hunt.expects_finding ? "" : violation.summary, violation.details};
     for (const std::string& line : ScenarioToPaste(report)) test.details.push_back(line);
     for (const std::string& line : CommandsOf(report)) test.details.push_back(line);
+    if (const auto first = hunt.first_differences.find(report.signature);
+        first != hunt.first_differences.end())
+      test.details.insert(test.details.end(), first->second.begin(), first->second.end());
     if (!report.mismatch.empty()) test.details.push_back("Warning: " + report.mismatch);
     if (hunt.allowed.contains(report.signature)) {
       test.failure.clear();

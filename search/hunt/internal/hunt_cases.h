@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HUNT_INTERNAL_HUNT_CASES_H_
 #define STAMPEDE_HUNT_INTERNAL_HUNT_CASES_H_
 
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -25,6 +26,8 @@ struct EndedHunt {
   const CorpusResults& corpus;
   bool expects_finding = false;  // the cases of `reports` then pass
   double seconds = 0;
+  // Where the run of a report first differs from a baseline, by its signature.
+  std::map<std::string, std::vector<std::string>> first_differences = {};
 };
 
 // A case for each failing entry, each group, each run that did not repeat, and each caveat such as

@@ -50,14 +50,22 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   for (const CorpusEntry& entry : *entries) {
     earlier_.insert(entry.id);
     if (entry.defect != setup_.defect || stop) continue;
-    const CorpusVerdict verdict = RunEntry(setup_.corpus, entry, *setup_.protocol, limits,
-                                           /*searches=*/true, internal::AddCurrentSignatures);
+    const CorpusVerdict verdict =
+        RunEntry(setup_.corpus, entry, *setup_.protocol, limits,
+                 /*searches=*/true, internal::AddCurrentSignatures, setup_.is_old);
     ++results_.entries_run;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
-    if (verdict.fails && verdict.decisions == 0) known_[entry.id] = verdict.entry;
-    if (StillFails(verdict))
+    const bool is_back = verdict.fails && !verdict.is_of_trace && !entry.fixed.empty();
+    if (verdict.fails && verdict.decisions == 0 && !is_back && !verdict.is_old)
+      known_[entry.id] = verdict.entry;
+    if (StillFails(verdict)) {
+      const bool is_allowed = setup_.allow_known && verdict.fails && !is_back;
       results_.failing.push_back(
-          {entry.id, ShowVerdict(verdict), setup_.allow_known && verdict.fails});
+          {entry.id, ShowVerdict(verdict), is_allowed || verdict.is_old, verdict.is_old});
+    }
+    if ((verdict.is_of_trace || !StillFails(verdict)) && verdict.error.empty() &&
+        verdict.stale.empty() && entry.fixed.empty())
+      unwritten_.Update(MarkAsFixed(setup_.corpus, entry));
     on_verdict(verdict);
   }
   return absl::OkStatus();

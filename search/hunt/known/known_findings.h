@@ -33,6 +33,7 @@ class KnownFindings {
     const ProtocolDriver* protocol = nullptr;  // must outlive this object
     std::string defect;                        // entries with another defect are passed over
     bool allow_known = false;                  // known findings do not count as violations
+    internal::IsOldFailure is_old = {};  // optional: entries that fail on a baseline do not count
   };
   explicit KnownFindings(Setup setup) : setup_(std::move(setup)) {}
 
@@ -58,6 +59,8 @@ class KnownFindings {
   // Whether --allow-known has accepted all findings of the group. Call after Add().
   bool Allows(const FindingGroups::Group& group) const;
   const CorpusResults& results() const { return results_; }
+  // Why Run() could not store that an entry is fixed. A corpus may be read-only.
+  const absl::Status& unwritten() const { return unwritten_; }
 
  private:
   const Setup setup_;
@@ -65,6 +68,7 @@ class KnownFindings {
   std::set<std::string> matched_;
   std::set<std::string> earlier_;  // the ids of all entries from before this hunt
   CorpusResults results_;
+  absl::Status unwritten_;
 };
 
 }  // namespace stampede

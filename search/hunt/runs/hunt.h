@@ -58,6 +58,9 @@ struct HuntPlan {
   bool branches = false;          // all runs are of Strategy::kBranches
   bool shares_starts = false;     // runs that follow each other name the same start
   bool begins_with_load = false;  // see ProtocolDriver::has_load()
+  // Optional. Whether a baseline has the failure of this run too. Such a run is no finding, and is
+  // only counted in the notes of the totals. Called in the jobs.
+  std::function<bool(const RunOutcome&)> is_old = {};
 
   RunRanges ToMake() const;
   std::uint64_t SeedOf(std::uint64_t run) const;

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/check.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/sim/caveat_kind.h"
 
 namespace stampede::internal {
@@ -298,14 +299,29 @@ void HuntJob::MakeRun(std::uint64_t run) {
   } else {
     outcome = worker_.Run(plan_.SeedOf(run));
   }
-  if (outcome.violation.has_value()) {
-    if (plan_.repeat_every > 0) Consult(run, outcome, worker_);
+  if (outcome.violation.has_value() && plan_.repeat_every > 0) Consult(run, outcome, worker_);
+  if (outcome.violation.has_value() && !NoteIfOld(plan_, outcome, old_failures_)) {
     listener_.OnFinding({run, std::move(outcome)});
     shared_.Found(run);
   }
-  progress_.EndRun(run, worker_.totals());
+  if (old_failures_.all.empty()) {
+    progress_.EndRun(run, worker_.totals());
+  } else {
+    RunTotals totals = worker_.totals();
+    totals.notes.Add(old_failures_);
+    progress_.EndRun(run, totals);
+  }
   if (to_repeat_.has_value()) Repeat(*to_repeat_);
   to_repeat_ = made;
+}
+
+bool NoteIfOld(const HuntPlan& plan, const RunOutcome& outcome, RunNotes& notes) {
+  if (!plan.is_old || !plan.is_old(outcome)) return false;
+  RunNotes one;
+  one.Note(CaveatKind::kOldFailure, SignatureOf(*outcome.violation));
+  one.all.front().run_seed = outcome.seed;
+  notes.Add(one);
+  return true;
 }
 
 void Keep(const HuntPlan& plan, Finding finding, HuntResult& result) {

@@ -294,6 +294,7 @@ class ProcessHunt {
 
   void AddFinding(std::uint64_t run, std::uint64_t seed, RunOutcome outcome) {
     outcome.seed = seed;
+    if (internal::NoteIfOld(plan_, outcome, result_.totals.notes)) return;
     internal::Keep(plan_, Finding{run, std::move(outcome)}, result_);
     shared_->Found(run);
   }

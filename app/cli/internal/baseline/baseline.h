@@ -1,0 +1,75 @@
+// The option --baseline of `hunt` and `run`: see docs/ci.md.
+#ifndef STAMPEDE_CLI_INTERNAL_BASELINE_BASELINE_H_
+#define STAMPEDE_CLI_INTERNAL_BASELINE_BASELINE_H_
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "stampede/cli/internal/commands.h"
+#include "stampede/cli/internal/in_child.h"
+#include "stampede/core/json.h"
+#include "stampede/replay/regression/regression.h"
+
+namespace stampede {
+
+inline constexpr char kBaselineHelp[] =
+    "The shell command of an earlier build, such as old/my-log or \"stampede --node 'python3 "
+    "old/node.py'\"";
+
+// An interface, so that the command of `make hunt` links without the implementation.
+class Baseline {
+ public:
+  virtual ~Baseline() = default;
+
+  // Lines for the start of a command's output.
+  virtual std::string Introduction() const = 0;
+
+  // See OldFailures (hunt/baseline/old_failures.h).
+  virtual bool IsOld(const SeededRuns& runs, const RunOutcome& outcome) = 0;
+  virtual bool IsOld(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                     const Violation& violation) = 0;
+  virtual bool FailsAlike(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                          const Violation& violation) = 0;
+  // What calls for an exit code: that the baseline has failed in the middle of the command.
+  virtual std::vector<internal::Caveat> Errors() const = 0;
+
+  struct FirstDifference {
+    std::vector<std::string> lines;
+    Json json;  // null if none was found
+  };
+  // Where the builds first act differently in the run that the report shows.
+  virtual FirstDifference FirstDifferenceIn(const FindingReport& report) = 0;
+};
+
+// For ShrinkLimits::is_old. Empty if `baseline` is null, as is the next.
+inline decltype(ShrinkLimits::is_old) RuleForShrinking(Baseline* baseline,
+                                                       const ProtocolDriver& protocol) {
+  if (baseline == nullptr) return {};
+  return [baseline, &protocol](const scenario::Scenario& variant, const Violation& violation) {
+    return baseline->FailsAlike(protocol, variant, violation);
+  };
+}
+// For the runs of saved tests and of a corpus.
+inline internal::IsOldFailure RuleForScenarios(Baseline* baseline) {
+  if (baseline == nullptr) return {};
+  return [baseline](const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                    const Violation& violation) {
+    return baseline->IsOld(protocol, failing, violation);
+  };
+}
+
+// Starts the command, and checks that it can make the `chosen` runs. Without them, it must have one
+// of the context's protocols. Returns null if there is no command, and also if the baseline has
+// another Stampede version: then `caveats` gets one that says so.
+// REQUIRES: the arguments outlive the result.
+absl::StatusOr<std::unique_ptr<Baseline>> StartBaseline(const std::string& command,
+                                                        const CommandContext& context,
+                                                        const ChosenRuns* chosen,
+                                                        const ChildOptions& children,
+                                                        std::vector<internal::Caveat>& caveats);
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_CLI_INTERNAL_BASELINE_BASELINE_H_

@@ -1,0 +1,385 @@
+#include "stampede/hunt/baseline/build_process.h"
+
+#include <algorithm>
+#include <chrono>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "stampede/core/progress.h"
+#include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/process/run_executor.h"
+#include "stampede/hunt/process/system_process.h"
+#include "stampede/replay/regression/regression.h"
+#include "stampede/replay/same_finding.h"
+#include "stampede/replay/shrink/aimed_plans.h"
+#include "stampede/replay/trace.h"
+#include "stampede/scenarios/internal/finding_json.h"
+#include "stampede/sim/engine/type_numbers.h"
+
+namespace stampede::internal {
+namespace {
+
+// Scripts and nodes may print other lines.
+constexpr char kAnswerPrefix[] = "stampede-build ";
+constexpr char kRunHasDied[] = "died";
+// A command may have to compile its program first.
+constexpr int kSecondsToGreet = 300;
+
+// Increase the last number when a request or an answer changes.
+std::string GreetingOf(const std::string& version) {
+  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 1)");
+}
+
+// Appends what has arrived. Returns false at the end of the input.
+bool ReadMore(int file, std::string& buffer) {
+  char part[1 << 16];
+  const ssize_t count = Uninterrupted([&] { return read(file, part, sizeof(part)); });
+  if (count > 0) buffer.append(part, static_cast<std::size_t>(count));
+  return count > 0;
+}
+
+void RemoveUnknownSettings(Json& options, const Json& usual) {
+  Json known = Json::object();
+  for (const auto& [key, value] : options.items()) {
+    if (!usual.contains(key)) continue;
+    known[key] = value;
+    // An empty default is a map, whose keys are data.
+    if (value.is_object() && usual[key].is_object() && usual[key].size() > 1)
+      RemoveUnknownSettings(known[key], usual[key]);
+  }
+  options = std::move(known);
+}
+
+// Leaves out the messages, timers, settings, knobs and invariants that only the other build has.
+absl::StatusOr<scenario::Scenario> ParseScenarioOfOtherBuild(const std::string& text,
+                                                             const ProtocolDriver& protocol) {
+  const Vocabulary vocabulary = protocol.vocabulary();
+  auto scenario = ParseScenario(text, vocabulary);
+  if (auto json = scenario.ok() ? Json() : ParseJson(text).value_or(Json());
+      json.contains("steps")) {
+    std::vector<std::string> unknown;
+    Json steps = Json::array();
+    for (Json& step : json["steps"]) {
+      if (RemoveUnknownNames(step, vocabulary, unknown)) steps.push_back(std::move(step));
+    }
+    json["steps"] = std::move(steps);
+    scenario = ParseScenario(JsonLine(json), vocabulary);
+  }
+  if (!scenario.ok()) return scenario;
+  Json options = ParseJson(scenario->options).value_or(Json::object());
+  RemoveUnknownSettings(options, *ParseJson(protocol.usual_config()));
+  scenario->options = JsonLine(options);
+  std::erase_if(scenario->knobs, [knobs = protocol.knobs()](const std::string& name) {
+    return std::ranges::count(knobs, name) == 0;
+  });
+  std::erase_if(scenario->disable, [invariants = protocol.invariants()](const std::string& name) {
+    return std::ranges::count(invariants, name, &InvariantInfo::name) == 0 && !IsOfExam(name);
+  });
+  return scenario;
+}
+
+class BuildServer {
+ public:
+  explicit BuildServer(const ServedBuild& build) : build_(build) {}
+
+  absl::StatusOr<BuildAnswer> Answer(const std::string& line) {
+    const auto json = ParseJson(line);
+    BuildRequest request;
+    if (!json.ok() || !FromJson(*json, request).ok())
+      return absl::InvalidArgumentError("it got an invalid request");
+    if (const std::string key = request.protocol + " " + request.options; key != opened_) {
+      auto runs = build_.open(request.protocol, request.options);
+      if (!runs.ok()) return runs.status();
+      worker_ = (*runs)->NewWorker();
+      runs_ = *std::move(runs);
+      opened_ = key;
+    }
+    const RunExecutor careful(build_.limits);
+    BuildAnswer answer;
+    for (const std::uint64_t seed : request.seeds) {
+      auto outcome = request.is_careful ? RunCarefully(seed, careful) : Run(seed);
+      if (!outcome.ok()) return outcome.status();
+      answer.outcomes.push_back(*std::move(outcome));
+    }
+    if (request.scenario.empty() && !request.seed_to_record.has_value()) {
+      if (request.seeds.empty())
+        answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config()};
+      return answer;
+    }
+    if (!request.is_careful) return RunOne(request);
+    const auto called = careful.Call([&] { return ResultText(RunOne(request)); });
+    if (!called.ok()) return called.status();
+    if (!called->death.has_value()) return ReadResult<BuildAnswer>(called->value);
+    return absl::UnavailableError(called->death->AsFatalStep(1).summary);
+  }
+
+ private:
+  absl::StatusOr<RunOutcome> Run(std::uint64_t seed) {
+    const ProtocolDriver& protocol = runs_->protocol();
+    if (protocol.shares_starts()) {
+      const auto text = protocol.CallFromStart(runs_->SpecOf(seed), seed, [&] {
+        return ResultText(absl::StatusOr<RunOutcome>(runs_->NewWorker()->Run(seed)));
+      });
+      if (text.has_value()) return ReadResult<RunOutcome>(*text);
+    }
+    return worker_->Run(seed);
+  }
+
+  absl::StatusOr<RunOutcome> RunCarefully(std::uint64_t seed, const RunExecutor& executor) const {
+    auto made = executor.MakeRun(*runs_, seed);
+    if (!made.ok()) return made.status();
+    return std::move(made->outcome);
+  }
+
+  absl::StatusOr<BuildAnswer> RunOne(const BuildRequest& request) const {
+    const ProtocolDriver& protocol = runs_->protocol();
+    BuildAnswer answer;
+    RunOutputs outputs;
+    outputs.until_step = request.until_step;
+    if (request.seed_to_record.has_value()) {
+      scenario::Scenario recorded;
+      outputs.scenario = &recorded;
+      answer.result.run = runs_->Record(*request.seed_to_record, outputs);
+      answer.scenario = WriteScenario(recorded, protocol.vocabulary(), "");
+      return answer;
+    }
+    auto scenario = ParseScenarioOfOtherBuild(request.scenario, protocol);
+    if (!scenario.ok()) return BuildAnswer{.misfit = std::string(scenario.status().message())};
+    scenario->defect = build_.defect;
+    const BorrowedTypeNumbers numbers(protocol.vocabulary(), request.messages, request.timers);
+    if (!request.searches_for.empty()) MoveToFailure(request.searches_for, *scenario);
+    const auto run = [&]() -> absl::StatusOr<BuildAnswer> {
+      // A saved finding that skips steps may leave the fault model, which proves nothing.
+      auto attempt = RunAttempt(protocol, *scenario, false, outputs);
+      if (!attempt.ok()) return BuildAnswer{.misfit = std::string(attempt.status().message())};
+      answer.result = std::move(attempt->result);
+      return std::move(answer);
+    };
+    if (!request.wants_fingerprints && request.lines_from == 0)
+      return ReadResult<BuildAnswer>(
+          CallKeepingStart(protocol, *scenario, [&] { return ResultText(run()); }));
+    outputs.on_step = [&](const StepView& step, const RunControl&) {
+      if (request.wants_fingerprints) answer.fingerprints.push_back(step.fingerprint);
+      if (request.lines_from != 0 && step.step >= request.lines_from)
+        answer.lines.push_back(step.TraceLine());
+    };
+    return run();
+  }
+
+  // Searches near a saved finding, as `run --search near` does.
+  void MoveToFailure(const std::string& signature, scenario::Scenario& saved) const {
+    const ProtocolDriver& protocol = runs_->protocol();
+    saved.expect = {};
+    const auto first = RunAttempt(protocol, saved);
+    if (!first.ok()) return;
+    const auto is_another = [&](const auto&, const auto&, const Violation& violation) {
+      return SignatureOf(violation) != signature;
+    };
+    Rechecked searched = Recheck(protocol, saved, *first, SearchChoice::Depth::kNear, is_another);
+    if (searched.failing.has_value()) saved = *std::move(searched.failing);
+  }
+
+  const ServedBuild& build_;
+  std::string opened_;  // the protocol and the options of `runs_`
+  std::shared_ptr<const SeededRuns> runs_;
+  std::unique_ptr<RunWorker> worker_;
+};
+
+bool WriteAnswer(int out, const std::string& text) {
+  return WriteAll(out, absl::StrCat("\n", kAnswerPrefix, text, "\n"));
+}
+
+}  // namespace
+
+BuildRequest BuildRequest::ToRun(const ProtocolDriver& protocol, std::string scenario) {
+  const Vocabulary vocabulary = protocol.vocabulary();
+  return {.protocol = std::string(protocol.name()),
+          .scenario = std::move(scenario),
+          .messages = {vocabulary.messages.begin(), vocabulary.messages.end()},
+          .timers = {vocabulary.timers.begin(), vocabulary.timers.end()}};
+}
+
+void ServeBuild(const ServedBuild& build, int in, int out) {
+  FollowParent();
+  const FileDescriptor answers(fcntl(out, F_DUPFD_CLOEXEC, 3));
+  const FileDescriptor nowhere(open("/dev/null", O_WRONLY | O_CLOEXEC));
+  dup2(nowhere.get(), STDOUT_FILENO);
+  LetChildrenPrintToError(false);
+  const auto serve = [&] {
+    BuildServer server(build);
+    // A request is sent only after the previous answer, so the buffer has at most one.
+    for (std::string line; ReadMore(in, line);) {
+      if (!line.ends_with('\n')) continue;
+      NoteSearching();
+      BoundKeptStandardError();
+      LimitMemoryGrowth(build.limits.memory);
+      if (!WriteAnswer(answers.get(), ResultText(server.Answer(std::exchange(line, ""))))) break;
+    }
+    return std::string();
+  };
+  // One child makes all runs, until one of them ends it. That request then comes again.
+  for (std::string news = GreetingOf(build.version); WriteAnswer(answers.get(), news);
+       news = kRunHasDied) {
+    auto child = ChildProcess::Start([&](int) { serve(); }, build.limits,
+                                     ChildProcess::StandardError::kKept);
+    if (!child.ok()) return;
+    while ((*child)->Watch()) {
+      pollfd readable{(*child)->out(), POLLIN, 0};
+      poll(&readable, 1, 50);
+    }
+    if (!(*child)->death().has_value()) return;
+  }
+}
+
+BuildProcess::BuildProcess(std::function<bool()> stop) : stop_(std::move(stop)), owner_(getpid()) {}
+
+BuildProcess::~BuildProcess() {
+  if (is_of_this_process()) End().IgnoreError();
+}
+
+bool BuildProcess::is_of_this_process() const {
+  return owner_ == getpid();
+}
+
+absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Spawn(const std::string& line,
+                                                                  std::function<bool()> stop) {
+  std::unique_ptr<BuildProcess> process(new BuildProcess(std::move(stop)));
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return ProcessError("no channel to it");
+  process->channel_ = FileDescriptor(ends[0]);
+  const FileDescriptor theirs(ends[1]);
+  process->said_ = FileDescriptor(memfd_create("stderr", MFD_CLOEXEC));
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, theirs.get(), STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, theirs.get(), STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, process->said_.get(), STDERR_FILENO);
+  std::vector<std::string> words = {"sh", "-c", line};
+  errno =
+      posix_spawn(&process->id_, "/bin/sh", &actions, nullptr, PointersTo(words).data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  if (errno == 0) return process;
+  process->id_ = -1;
+  return ProcessError("cannot start /bin/sh");
+}
+
+absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command& command) {
+  const std::string shell(absl::StripAsciiWhitespace(command.shell));
+  auto process = Spawn(shell + " " + command.arguments, command.stop);
+  if (!process.ok()) return process;
+  const auto greeting = (*process)->ReadLine(kAnswerPrefix, kSecondsToGreet);
+  const std::string own = GreetingOf(command.version);
+  if (greeting.ok() && *greeting == own) return process;
+  if (greeting.ok()) {
+    return absl::FailedPreconditionError(absl::StrCat("the baseline was built with Stampede ",
+                                                      *greeting, ", and this program with ", own));
+  }
+  if (!absl::IsUnavailable(greeting.status())) return greeting.status();
+  // A version without baselines works, but its help lacks the option.
+  const auto prints = [&](const std::string& arguments, const std::string& prefix) {
+    const auto asked = Spawn(shell + " " + arguments, command.stop);
+    return asked.ok() && (*asked)->ReadLine(prefix, kSecondsToGreet).ok();
+  };
+  if (prints("hunt --help-all", "--keep-going") && !prints("hunt --help-all", "--baseline")) {
+    return absl::FailedPreconditionError(
+        "the baseline was built with an earlier Stampede, which cannot be compared");
+  }
+  return greeting.status();
+}
+
+absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Fork(const ServedBuild& build,
+                                                                 std::function<bool()> stop) {
+  std::unique_ptr<BuildProcess> process(new BuildProcess(std::move(stop)));
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return ProcessError("no channel to a child process");
+  process->channel_ = FileDescriptor(ends[0]);
+  FileDescriptor theirs(ends[1]);
+  std::fflush(nullptr);  // or the child would inherit the buffered output
+  process->id_ = fork();
+  if (process->id_ < 0) return ProcessError("no child process");
+  if (process->id_ == 0) {
+    process->channel_.Close();
+    // An exception must end the child, not unwind into the parent's code.
+    [&]() noexcept { ServeBuild(build, theirs.get(), theirs.get()); }();
+    _exit(0);
+  }
+  theirs.Close();
+  if (const auto greeting = process->ReadLine(kAnswerPrefix); !greeting.ok())
+    return greeting.status();
+  return process;
+}
+
+void BuildProcess::Send(BuildRequest request) {
+  request_ = std::move(request);
+  const std::string line = JsonLine(ToJson(request_)) + "\n";
+  // If the process is gone, Receive() says how it ended.
+  for (std::size_t sent = 0; failure_.ok() && sent < line.size();) {
+    const ssize_t some = Uninterrupted(
+        [&] { return send(channel_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL); });
+    if (some <= 0) return;
+    sent += static_cast<std::size_t>(some);
+  }
+}
+
+absl::StatusOr<BuildAnswer> BuildProcess::Receive() {
+  const auto line = ReadLine(kAnswerPrefix);
+  if (!line.ok()) return line.status();
+  if (*line != kRunHasDied) return ReadResult<BuildAnswer>(*line);
+  if (request_.is_careful) return End("crashed outside of a run");
+  request_.is_careful = true;
+  return Ask(request_);
+}
+
+// Returns the rest of the next line that has `prefix`. `seconds` is 0 for no limit.
+absl::StatusOr<std::string> BuildProcess::ReadLine(const std::string& prefix, int seconds) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
+  for (std::size_t searched = 0; failure_.ok();) {
+    if (const std::size_t end = buffer_.find('\n', searched); end != std::string::npos) {
+      const std::string line = buffer_.substr(0, end);
+      buffer_.erase(0, end + 1);
+      searched = 0;
+      if (const std::size_t at = line.find(prefix); at != std::string::npos)
+        return line.substr(at + prefix.size());
+      continue;
+    }
+    searched = buffer_.size();
+    NoteSearching();
+    pollfd readable{channel_.get(), POLLIN, 0};
+    const bool has_news = poll(&readable, 1, 50) > 0;
+    if (stop_()) return failure_ = absl::CancelledError("interrupted");
+    if (has_news && !ReadMore(channel_.get(), buffer_)) return End();
+    if (seconds != 0 && std::chrono::steady_clock::now() > deadline) {
+      End().IgnoreError();
+      failure_ = absl::DeadlineExceededError(absl::StrCat("it did not answer in ", seconds, " s"));
+    }
+  }
+  return failure_;
+}
+
+// Ends the process, and returns the error that all later requests get.
+absl::Status BuildProcess::End(const std::string& how) {
+  if (id_ < 0) return failure_;
+  // Forks of this process hold the channel open.
+  shutdown(channel_.get(), SHUT_RDWR);
+  if (absl::IsCancelled(failure_) || !EndsSoon(id_)) kill(id_, SIGKILL);
+  int status = 0;
+  ReapChild(std::exchange(id_, -1), status);
+  std::string text = "it " + (how.empty() ? HowItEnded(status) + " without an answer" : how);
+  constexpr off_t kMaxShown = 1'000;
+  std::string said(kMaxShown, '\0');
+  const off_t from = std::max<off_t>(0, lseek(said_.get(), 0, SEEK_END) - kMaxShown);
+  said.resize(static_cast<std::size_t>(
+      std::max<ssize_t>(0, pread(said_.get(), said.data(), said.size(), from))));
+  for (const absl::string_view line : absl::StrSplit(said, '\n', absl::SkipEmpty()))
+    absl::StrAppend(&text, "\n  | ", line);
+  return failure_ = absl::UnavailableError(text);
+}
+
+}  // namespace stampede::internal

@@ -1,0 +1,125 @@
+// A build as a server of runs. It reads one line of JSON for each request, and answers with one.
+// A baseline is such a process, and so is this build while it is compared with one, so that a step
+// that crashes or hangs ends neither command.
+#ifndef STAMPEDE_HUNT_BASELINE_BUILD_PROCESS_H_
+#define STAMPEDE_HUNT_BASELINE_BUILD_PROCESS_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <sys/types.h>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "stampede/core/fields.h"
+#include "stampede/core/internal/system_call.h"
+#include "stampede/hunt/process/child_process.h"
+#include "stampede/replay/driver/protocol_driver.h"
+
+namespace stampede::internal {
+
+struct BuildRequest {
+  std::string protocol;
+  std::string options = {};  // those of `hunt` that select the runs, without --defect
+  // At most one of these three. Without any, the answer has the build's facts.
+  std::vector<std::uint64_t> seeds = {};
+  std::optional<std::uint64_t> seed_to_record = {};
+  std::string scenario = {};  // of either build. What this one does not know is left out
+
+  std::uint64_t until_step = ~std::uint64_t{0};
+  // With `scenario`: the names of the build that recorded it (sim/engine/type_numbers.h).
+  std::vector<std::string> messages = {};
+  std::vector<std::string> timers = {};
+  // Unless empty, and unless the run has this signature, the answer is that of the first run near
+  // the scenario that has it. The scenario is a saved finding.
+  std::string searches_for = {};
+  bool wants_fingerprints = false;
+  std::uint64_t lines_from = 0;  // the first step whose line is wanted; 0: none
+  bool is_careful = false;       // each run gets a process of its own
+  STAMPEDE_FIELDS(BuildRequest, protocol, options, seeds, seed_to_record, scenario, until_step,
+                  messages, timers, searches_for, wants_fingerprints, lines_from, is_careful)
+
+  static BuildRequest ToRun(const ProtocolDriver& protocol, std::string scenario);
+};
+
+struct BuildFacts {
+  std::string id;  // equal for the same program, see BuildId()
+  std::string defect;
+  std::string usual_config;
+  STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config)
+};
+
+struct BuildAnswer {
+  BuildFacts facts = {};
+  std::vector<RunOutcome> outcomes = {};         // of the seeds
+  std::string scenario = {};                     // the recording
+  ScenarioResult result = {};                    // of the scenario, or of the recorded run
+  std::string misfit = {};                       // why this build cannot run the scenario
+  std::vector<std::uint64_t> fingerprints = {};  // after each step
+  std::vector<std::string> lines = {};           // of steps, as in a trace
+  STAMPEDE_FIELDS(BuildAnswer, facts, outcomes, scenario, result, misfit, fingerprints, lines)
+};
+
+struct ServedBuild {
+  std::string version;  // of Stampede
+  std::string id;
+  std::string defect;  // it is a part of the build, and replaces that of each scenario
+  ChildLimits limits;
+  std::function<absl::StatusOr<std::shared_ptr<const SeededRuns>>(const std::string& protocol,
+                                                                  const std::string& options)>
+      open;
+};
+
+// Answers the requests from `in` on `out`, until `in` ends.
+void ServeBuild(const ServedBuild& build, int in, int out);
+
+// Not thread-safe. A fork of this process must start its own.
+class BuildProcess {
+ public:
+  struct Command {
+    std::string shell;                                  // from the user
+    std::string arguments;                              // shell words that make it serve
+    std::string version;                                // of this Stampede
+    std::function<bool()> stop = [] { return false; };  // ends each wait with a CancelledError
+  };
+  // Returns a FailedPreconditionError if it is a program of another Stampede version.
+  static absl::StatusOr<std::unique_ptr<BuildProcess>> Start(const Command& command);
+  // REQUIRES: this process runs no other thread.
+  static absl::StatusOr<std::unique_ptr<BuildProcess>> Fork(const ServedBuild& build,
+                                                            std::function<bool()> stop);
+  BuildProcess(const BuildProcess&) = delete;
+  BuildProcess& operator=(const BuildProcess&) = delete;
+  ~BuildProcess();
+
+  // Apart, so that two builds can work at once. Each Send() needs one Receive().
+  void Send(BuildRequest request);
+  absl::StatusOr<BuildAnswer> Receive();
+  absl::StatusOr<BuildAnswer> Ask(BuildRequest request) {
+    Send(std::move(request));
+    return Receive();
+  }
+
+  bool is_of_this_process() const;
+
+ private:
+  explicit BuildProcess(std::function<bool()> stop);
+  static absl::StatusOr<std::unique_ptr<BuildProcess>> Spawn(const std::string& line,
+                                                             std::function<bool()> stop);
+  absl::StatusOr<std::string> ReadLine(const std::string& prefix, int seconds = 0);
+  absl::Status End(const std::string& how = "");
+
+  const std::function<bool()> stop_;
+  const pid_t owner_;
+  pid_t id_ = -1;
+  FileDescriptor channel_;
+  FileDescriptor said_;  // its standard error
+  std::string buffer_;
+  BuildRequest request_;
+  absl::Status failure_;
+};
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_HUNT_BASELINE_BUILD_PROCESS_H_
