@@ -35,7 +35,7 @@ for client in app/cli/templates/binary examples/redis; do typed --disable-error-
 for client in examples/{etcd,nats,postgresql,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,lint,make_wheel,slowest_tests}.py
 typed tools/bench/findings/*.py
-typed tools/bench/mutants.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
+typed tools/bench/baseline.py tools/bench/mutants.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
 typed --disable-error-code import examples/payments/*.py
 
 unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)

@@ -1,5 +1,5 @@
 // Leader election with terms, for bench.py. The environment variables BUG and EDIT stand for
-// versions of this source, so Stampede sees neither.
+// versions of this source, so Stampede sees neither. BUG may list several, with commas.
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
@@ -18,8 +18,12 @@ std::string Variable(const char* name) {
   const char* value = std::getenv(name);
   return value == nullptr ? "" : value;
 }
-const std::string kBug = Variable("BUG");
+const std::string kBugs = "," + Variable("BUG") + ",";
 const std::string kEdit = Variable("EDIT");
+
+bool HasBug(const std::string& name) {
+  return kBugs.find("," + name + ",") != std::string::npos;
+}
 
 }  // namespace
 
@@ -46,9 +50,15 @@ struct Election {
     int term = 0;
     STAMPEDE_FIELDS(Switch, term)
   };
+#ifdef TYPE_IN_FRONT  // an edit that changes the number of each other type
+  using Message = std::variant<Switch, Ask, Vote, Heartbeat, Probe>;
+#else
   using Message = std::variant<Ask, Vote, Heartbeat, Probe, Switch>;
+#endif
   enum class Timer : std::uint8_t { kTick };
-  friend constexpr auto EnumNames(Timer) { return Names("tick"); }
+  friend constexpr auto EnumNames(Timer) {
+    return Names("tick");
+  }
   struct Durable {
     int term = 0;
     std::optional<NodeId> vote;
@@ -65,7 +75,9 @@ struct Election {
   using Now = StepContext<Election>;
   using Out = Effects<Election>;
 
-  static FaultBudget Budget(const Cluster<Election>&) { return {.crashes = 1, .restarts = true}; }
+  static FaultBudget Budget(const Cluster<Election>&) {
+    return {.crashes = 1, .restarts = true};
+  }
 
   static void Broadcast(const Now& now, const auto& message, Out& out) {
     std::vector<NodeId> peers;
@@ -92,8 +104,8 @@ struct Election {
 
   static void OnStart(const Now& now, Replica& self, const Boot<Election>& boot, Out& out) {
     self.saved = boot.disk;
-    if (kBug == "forgets-vote") self.saved.vote.reset();
-    if (kBug == "second-restart") {
+    if (HasBug("forgets-vote")) self.saved.vote.reset();
+    if (HasBug("second-restart")) {
       out.Write(Durable{self.saved.term, std::nullopt});
       out.Sync(++self.syncs);
     }
@@ -123,7 +135,7 @@ struct Election {
     if (self.saved.vote.value_or(from) != from) return;
     self.saved.vote = from;
     Wait(now, self);
-    Save(self, out, /*syncs=*/kBug != "no-sync");
+    Save(self, out, /*syncs=*/!HasBug("no-sync"));
     if (kEdit == "split-reply" && leaves_leader) return out.Send(from, Switch{ask.term});
     out.Send(from, Vote{ask.term});
   }
@@ -132,8 +144,8 @@ struct Election {
   }
   static void OnMessage(const Now& now, Replica& self, NodeId from, const Vote& vote, Out& out) {
     const int age = self.saved.term - vote.term;
-    const bool is_current = (kBug == "term-wraps" ? age % 8 : age) == 0;
-    if (self.votes.empty() || (!is_current && kBug != "old-vote")) return;
+    const bool is_current = (HasBug("term-wraps") ? age % 8 : age) == 0;
+    if (self.votes.empty() || (!is_current && !HasBug("old-vote"))) return;
     if (std::ranges::count(self.votes, from) == 0) self.votes.push_back(from);
     if (2 * self.votes.size() <= static_cast<std::size_t>(now.all_replicas().size())) return;
     self.votes.clear();
@@ -143,8 +155,8 @@ struct Election {
   static void OnMessage(const Now& now, Replica& self, NodeId from, const Heartbeat& beat,
                         Out& out) {
     Enter(beat.term, self);
-    if (beat.term < self.saved.term && kBug != "old-heartbeat") return;
-    if (kBug == "heartbeat-clears-vote") self.saved.vote.reset();
+    if (beat.term < self.saved.term && !HasBug("old-heartbeat")) return;
+    if (HasBug("heartbeat-clears-vote")) self.saved.vote.reset();
     Wait(now, self);
     Follow(from, self, out);
   }
