@@ -85,7 +85,7 @@ def groups(folder):
 
 
 def steps_in(said):
-    return [int(number) for number in re.findall(r"^ +(\d+) +[\d.]+ ms ", said, re.MULTILINE)]
+    return [int(number) for number in re.findall(r"^  [ !x] +(\d+) ", said, re.MULTILINE)]
 
 
 HUNT = "hunt", "--replicas=3", "--no-faults=duplicate", "--runs=40", "--jobs=1"
@@ -169,15 +169,16 @@ def run_lock(folder, declared="{}", **env):
 
 def test_a_failing_scenario_shows_a_short_run_whole_with_each_change_at_its_step(tmp_path):
     said = run_lock(tmp_path)
-    assert steps_in(said) == list(range(1, max(steps_in(said)) + 1))
-    assert len(re.findall(r"Take#1 r0->r\d.*\n +> state.holds: false -> true", said)) == 2, said
+    shown, routine = steps_in(said), re.search(r"Not shown: (\d+) boots and syncs\. ", said)
+    assert routine and len(shown) + int(routine[1]) == max(shown), said
+    assert len(re.findall(r"Take from r0.*  holds true", said)) == 2, said
 
 
 def test_a_long_run_shows_the_causes_at_nodes_that_the_message_does_not_name(tmp_path):
     said = run_lock(tmp_path, NOISE="1")
     lines = map(json.loads, (tmp_path / "trace.jsonl").read_text().splitlines())
     (named,) = next(line for line in lines if "violation" in line)["violation"]["steps"]
-    assert "Take#1 r0->r1" in said and named in steps_in(said), said
+    assert "r1   Take from r0" in said and named in steps_in(said), said
     assert len(said.splitlines()) <= 60 < max(steps_in(said))
 
 
@@ -187,7 +188,7 @@ def test_a_node_of_a_layout_has_one_name(tmp_path):
     assert '"node":"r2","node_name":"store.r1"' in (tmp_path / "trace.jsonl").read_text()
 
 
-def test_a_scenario_that_does_not_fit_is_left_out_but_not_its_faults():
+def test_a_long_finding_has_its_faults_and_its_scenario():
     hunt = (
         "hunt",
         "vsr",
@@ -197,11 +198,11 @@ def test_a_scenario_that_does_not_fit_is_left_out_but_not_its_faults():
         "--jobs=1",
     )
     said = stampede(*hunt)[1]
-    assert '"version"' not in said and re.search(r"Its faults:\n.*crash r\d", said), said
+    assert '{"version"' in said and re.search(r"! +r\d +crashes", said), said
 
 
 def test_a_walk_shows_early_timers_and_all_changes_of_its_last_step():
     said = stampede("replay", 6315769506026197127, "--defect=transfer-truncates-log")[1]
-    assert "(early: clock +" in said and "clock-jump" not in said, said
-    last = " ".join(said[said.index("\n    120 ") :].split())
-    assert "log.size: 1 -> 0" in last and "..." not in last, said
+    assert "early (clock jump: r2 +" in said and "clock-jump" not in said, said
+    last = " ".join(said[said.index("\n  x  120 ") :].partition("unchanged:")[0].split())
+    assert "log.size 1 -> 0" in last and "(+" not in last, said

@@ -17,6 +17,7 @@ namespace {
 // In characters. A restart, the violating step and the handler behind it get twice as many.
 constexpr std::size_t kFieldsWidth = 44;
 constexpr std::size_t kChangesWidth = 44;
+constexpr std::size_t kViolationWidth = 220;  // for the changes of that step
 constexpr std::size_t kUnchangedWidth = 66;
 constexpr std::size_t kMaxLogLines = 4;
 constexpr std::size_t kMaxLineLength = 260;
@@ -166,7 +167,9 @@ class RowWriter {
     });
     const bool has_role = std::ranges::count(changes, "role", &Change::path) > 0;
     if (!step.new_role.empty() && !has_role) cells.state.push_back(step.new_role);
-    Append(ShowBriefChanges(changes, tracked_, scale * kChangesWidth), cells.state);
+    const bool violates = run_.violation.has_value() && run_.violation->step == step.step;
+    const std::size_t width = violates ? kViolationWidth : scale * kChangesWidth;
+    Append(ShowBriefChanges(changes, tracked_, width), cells.state);
     if (!step.doubt.empty()) cells.state.push_back(step.doubt);
     // A pure step's changes say what it writes, unless that is where it went wrong.
     if (!step.writes.empty() && (run_.hides_state || step.shows_writes)) {
