@@ -27,6 +27,20 @@ std::string ShortJson(const Json& value) {
   return Clipped(JsonLine(value), 80);
 }
 
+// Long values are shown from shortly before the place where they differ.
+FieldDifference ChangeOfField(const std::string& name, const Json& before, const Json& after) {
+  constexpr std::size_t kContext = 30;
+  const std::string first = JsonLine(before);
+  const std::string second = JsonLine(after);
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(first, second).in1 - first.begin());
+  if (same < 2 * kContext) return {name, ShortJson(before), ShortJson(after)};
+  std::size_t from = same - kContext;
+  while (!absl::ascii_isascii(static_cast<unsigned char>(first[from])) && from > 0) --from;
+  return {name, "..." + Clipped(first.substr(from), 2 * kContext),
+          "..." + Clipped(second.substr(from), 2 * kContext)};
+}
+
 // The keys of a map with numbers would make a group of each.
 std::string WithoutNumericKeys(const std::string& name) {
   std::vector<std::string> parts = absl::StrSplit(name, '.');
@@ -168,7 +182,7 @@ void StepComparer::CompareValues(const std::string& name, const Json& before, co
       if (!before.contains(key)) CompareLoneKey(kAfter, name, key, value, fields);
     }
   } else if (!before.is_array() || !after.is_array()) {
-    fields.push_back({name, ShortJson(before), ShortJson(after)});
+    fields.push_back(ChangeOfField(name, before, after));
   } else if (before.size() != after.size()) {
     fields.push_back({name + ".size", std::to_string(before.size()), std::to_string(after.size())});
   } else {

@@ -365,7 +365,8 @@ class ScheduleReducer {
     if (!outcome.has_value()) return false;
     if (!ending_.empty() && outcome->ending == Ending::kNone)
       return FailsAsWritten(Written(Leaps::kJump));
-    return IsTheViolation(*outcome);
+    return IsTheViolation(*outcome) &&
+           !(options_.refuses && options_.refuses(Written(Leaps::kJump), *outcome->violation));
   }
   // Returns nullopt if the run cannot begin.
   std::optional<RunOutcome> Execute(const std::vector<bool>& keep) {
@@ -419,7 +420,8 @@ class ScheduleReducer {
   bool FailsAsWritten(const scenario::Scenario& schedule) const {
     ScenarioResult result;
     Inspect([&] { result = protocol_.RunScenario(schedule, false, {}).value_or(result); });
-    return IsTheViolation(result.run);
+    return IsTheViolation(result.run) &&
+           !(options_.refuses && options_.refuses(schedule, *result.run.violation));
   }
   bool IsTheViolation(const RunOutcome& outcome) const {
     return outcome.violation.has_value() && options_.identity(*outcome.violation) == signature_;

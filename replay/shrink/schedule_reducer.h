@@ -16,6 +16,8 @@ struct ScheduleOptions {
   std::function<bool()> stop;  // polled between runs
   // Also removes the events in other orders, and in pairs. That takes several times as many runs.
   bool is_thorough = true;
+  // Optional. Refuses a schedule although it fails alike.
+  std::function<bool(const scenario::Scenario&, const Violation&)> refuses = {};
 };
 
 // Like ProtocolDriver::Schedule(), but looks for a schedule that the guard admits. The caller must

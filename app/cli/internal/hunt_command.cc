@@ -237,7 +237,7 @@ class OneHunt {
     Note(recorder.unwritten());
     const HuntState& state = recorder.state();
     line_.Clear();
-    if (baseline_ != nullptr) baseline_errors_ = baseline_->Errors();
+    if (baseline_ != nullptr) baseline_caveats_ = baseline_->Caveats();
     // A finding comes first.
     const bool has_found = !result.findings.empty();
     if (options_.human() && !has_found) ShowWhatWasDone(result, state);
@@ -249,7 +249,7 @@ class OneHunt {
                          std::string(reports.status().message())});
     }
     if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
-    if (!needless_.empty() || !baseline_errors_.empty() || !known_.results().allowed_runs.empty())
+    if (!needless_.empty() || !baseline_caveats_.empty() || !known_.results().allowed_runs.empty())
       recorder.SetConditions(Conditions());
     const internal::Verdict verdict = VerdictOn(result, state);
     if (options_.human() && has_found) ShowWhatWasDone(result, state);
@@ -591,7 +591,7 @@ class OneHunt {
         .is_shard = options_.shard.has_value(),
         .has_time_limit = plan_.time.has_value(),
         .corpus = known_.results()};
-    for (const auto* more : {&unusable_entries_, &needless_, &baseline_errors_})
+    for (const auto* more : {&unusable_entries_, &needless_, &baseline_caveats_})
       conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
   }
@@ -640,7 +640,7 @@ class OneHunt {
   std::vector<internal::Caveat> failed_;    // reports and files that could not be made
   std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
   bool is_defect_needless_ = false;         // all do not
-  std::vector<internal::Caveat> baseline_errors_;
+  std::vector<internal::Caveat> baseline_caveats_;
   KnownFindings known_;
   std::vector<internal::Caveat> unusable_entries_;  // of the corpus
   std::set<std::string> allowed_;  // the signatures of the groups that --allow-known accepts

@@ -237,8 +237,10 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
     evidence.caveats.push_back({RefuseInput(absl::InvalidArgumentError(unread)), "unread", unread});
   }
   if (*baseline != nullptr) {
-    for (const internal::Caveat& caveat : (*baseline)->Errors())
-      LogError(evidence.caveats.emplace_back(caveat).text);
+    for (const internal::Caveat& caveat : (*baseline)->Caveats()) {
+      (caveat.code == kNothingFound ? LogInfo : LogError)(caveat.text);
+      evidence.caveats.push_back(caveat);
+    }
   }
   return internal::Decide(std::move(evidence)).code;
 }

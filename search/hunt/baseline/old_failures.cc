@@ -107,7 +107,9 @@ bool OldFailures::IsOld(const ProtocolDriver& protocol, const scenario::Scenario
   BuildRequest request = BuildRequest::ToRun(protocol, reduced->value);
   request.searches_for = SignatureOf(violation);
   const auto answer = Ask(std::move(request));
-  return answer.ok() && IsSameFailure(answer->result.run, violation);
+  const bool is_old = answer.ok() && IsSameFailure(answer->result.run, violation);
+  if (is_old) *has_reduced_ = true;
+  return is_old;
 }
 
 }  // namespace stampede::internal

@@ -39,6 +39,8 @@ class OldFailures {
 
   // The first error of the baseline, in this process or in a fork.
   absl::Status error() const;
+  // Whether a failure was old only after reducing, in this process or in a fork.
+  bool has_reduced() const { return *has_reduced_; }
   const BuildSetup& setup() const { return setup_; }
 
  private:
@@ -50,6 +52,7 @@ class OldFailures {
   const BuildSetup setup_;
   const RunExecutor executor_;
   SharedMemory<FirstError> error_;
+  SharedMemory<std::atomic<bool>> has_reduced_;
   std::mutex mutex_;  // guards `process_`
   std::unique_ptr<BuildProcess> process_;
 };

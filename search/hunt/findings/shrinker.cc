@@ -293,6 +293,7 @@ std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_t
     return budget_.IsOver();
   };
   options.is_thorough = is_thorough;
+  options.refuses = limits_.is_old;
   auto schedule = GuardedSchedule(protocol_, quick.value_or(from), *guard_, options);
   if (schedule.has_value() && quick.has_value()) schedule = Patient(*schedule);
   if (!schedule.has_value() || !Fails(*schedule)) return std::nullopt;

@@ -43,11 +43,23 @@ class BaselineProcess final : public Baseline {
     return old_.FailsAlike(protocol, WriteScenario(failing, protocol.vocabulary(), ""), violation);
   }
 
-  std::vector<internal::Caveat> Errors() const override {
-    if (old_.error().ok()) return {};
-    return {{kBadInput, "baseline",
-             "The baseline failed, so old failures may have counted as new: " +
-                 std::string(old_.error().message())}};
+  std::vector<internal::Caveat> Caveats() const override {
+    std::vector<internal::Caveat> caveats;
+    if (old_.has_reduced()) {
+      caveats.push_back(
+          {kNothingFound,
+           "reduced failures",
+           "Some failures show on the baseline only after reducing, which can slip from a new bug "
+           "to an old one.",
+           {"In a benchmark whose bugs all violate one invariant, 17% of hunts were wrongly green "
+            "and 7% wrongly red."}});
+    }
+    if (!old_.error().ok()) {
+      caveats.push_back({kBadInput, "baseline",
+                         "The baseline failed, so old failures may have counted as new: " +
+                             std::string(old_.error().message())});
+    }
+    return caveats;
   }
 
   FirstDifference FirstDifferenceIn(const FindingReport& report) override {

@@ -32,8 +32,8 @@ class Baseline {
                      const Violation& violation) = 0;
   virtual bool FailsAlike(const ProtocolDriver& protocol, const scenario::Scenario& failing,
                           const Violation& violation) = 0;
-  // What calls for an exit code: that the baseline has failed in the middle of the command.
-  virtual std::vector<internal::Caveat> Errors() const = 0;
+  // Why those answers may have been wrong, such as that the baseline has crashed since its start.
+  virtual std::vector<internal::Caveat> Caveats() const = 0;
 
   struct FirstDifference {
     std::vector<std::string> lines;
