@@ -41,6 +41,13 @@ FieldDifference ChangeOfField(const std::string& name, const Json& before, const
           "..." + Clipped(second.substr(from), 2 * kContext)};
 }
 
+std::string ShapeOf(const std::string& name, const Json& object) {
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : object.items()) keys.push_back(key);
+  std::ranges::sort(keys);
+  return name + "{" + absl::StrJoin(keys, ",");
+}
+
 // The keys of a map with numbers would make a group of each.
 std::string WithoutNumericKeys(const std::string& name) {
   std::vector<std::string> parts = absl::StrSplit(name, '.');
@@ -133,10 +140,10 @@ void StepComparer::Count(Side side, const std::string& name, const Json& value) 
   if (value.is_array()) {
     for (const Json& element : value) Count(side, name, element);
   } else if (value.is_object()) {
-    ++objects_[side][name];
+    shapes_[side].insert(ShapeOf(name, value));
     for (const auto& [key, field] : value.items()) {
       const std::string inner = name + "." + key;
-      ++keys_[side][inner];
+      keys_[side].insert(inner);
       Count(side, inner, field);
     }
   }
@@ -151,11 +158,14 @@ bool StepComparer::Skips(const Json& step) {
 }
 
 void StepComparer::CompareLoneKey(Side side, const std::string& owner, const std::string& key,
-                                  const Json& value, std::vector<FieldDifference>& fields) {
+                                  const Json& value, const Json& other,
+                                  std::vector<FieldDifference>& fields) {
   const std::string name = owner + "." + key;
   if (IsIgnored(name)) return;
-  const auto times = keys_[side].find(name);
-  if (times != keys_[side].end() && times->second == objects_[side][owner] &&
+  // A message may have had no field yet. An empty object within one is more likely a map.
+  const bool may_be_struct = !other.empty() || owner.find('.') == std::string::npos;
+  if (may_be_struct && keys_[side].contains(name) &&
+      !shapes_[side].contains(ShapeOf(owner, other)) &&
       !keys_[side == kBefore ? kAfter : kBefore].contains(name)) {
     only_[side].insert(name);
     return;
@@ -175,11 +185,11 @@ void StepComparer::CompareValues(const std::string& name, const Json& before, co
   if (are_objects && !are_other_types) {
     for (const auto& [key, value] : before.items()) {
       const auto other = after.find(key);
-      other == after.end() ? CompareLoneKey(kBefore, name, key, value, fields)
+      other == after.end() ? CompareLoneKey(kBefore, name, key, value, after, fields)
                            : CompareValues(name + "." + key, value, *other, fields);
     }
     for (const auto& [key, value] : after.items()) {
-      if (!before.contains(key)) CompareLoneKey(kAfter, name, key, value, fields);
+      if (!before.contains(key)) CompareLoneKey(kAfter, name, key, value, before, fields);
     }
   } else if (!before.is_array() || !after.is_array()) {
     fields.push_back(ChangeOfField(name, before, after));

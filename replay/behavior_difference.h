@@ -4,9 +4,7 @@
 #define STAMPEDE_REPLAY_BEHAVIOR_DIFFERENCE_H_
 
 #include <array>
-#include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -51,7 +49,8 @@ class StepComparer {
   explicit StepComparer(std::vector<std::string> ignored = {}) : ignored_(std::move(ignored)) {}
 
   // JSON does not tell a struct from a map. So a key counts as a field that only one build has if
-  // that build always writes it and the other never does, in all steps that were passed here.
+  // the other never writes it, and this one never writes the other's set of keys at that place, in
+  // all steps that were passed here.
   void Learn(Side side, const Json& step);
 
   // Whether the step has an ignored input, and only ignored effects.
@@ -74,12 +73,12 @@ class StepComparer {
   void CompareValues(const std::string& name, const Json& before, const Json& after,
                      std::vector<FieldDifference>& fields);
   void CompareLoneKey(Side side, const std::string& owner, const std::string& key,
-                      const Json& value, std::vector<FieldDifference>& fields);
+                      const Json& value, const Json& other, std::vector<FieldDifference>& fields);
 
   const std::vector<std::string> ignored_;
-  // By side and name: how often it was an object, and how often it was a key in one.
-  std::array<std::map<std::string, std::size_t>, 2> objects_;
-  std::array<std::map<std::string, std::size_t>, 2> keys_;
+  // By side: the ShapeOf() each object, and the name of each key.
+  std::array<std::set<std::string>, 2> shapes_;
+  std::array<std::set<std::string>, 2> keys_;
   std::array<std::set<std::string>, 2> only_;
   std::set<std::string> used_;
   bool has_met_lone_key_ = false;

@@ -59,6 +59,7 @@ TEST(StepComparer, TellsANewFieldFromTheKeyOfAMap) {
   comparer.Learn(StepComparer::kAfter, after);
   comparer.Learn(StepComparer::kAfter,
                  StepWithEffects(R"({"write": {"term": 1, "data": {}, "hint": 0}})"));
+  comparer.Learn(StepComparer::kAfter, StepWithEffects(R"({"write": {"another": "record"}})"));
   const auto difference = comparer.Compare(before, after);
   ASSERT_TRUE(difference.has_value());
   EXPECT_THAT(difference->fields, ElementsAre(FieldDifference{"write.data.x", "nothing", "1"}));

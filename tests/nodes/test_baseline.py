@@ -46,6 +46,8 @@ def test_old_failures_are_counted_and_named_everywhere(tmp_path):
         options = ["--shard", f"{shard}/2", "-o", tmp_path / f"shards/{shard}"]
         code, said = stampede(*hunt, "--baseline", planted(defect), *options)
         assert code == 0 and "can mask a new bug" in said, said
+    code, said = stampede(*hunt, "--baseline", COMMAND, *options, "--resume")
+    assert code == 2 and "build" in said, said
     for command in ["status"], ["merge", "-o", tmp_path / "merged"]:
         code, said = stampede(*command, tmp_path / "shards")
         assert code == 0 and f"{failing} runs ({failing / 40:.0%}) ended in old failures" in said, (
@@ -70,6 +72,29 @@ def test_a_new_bug_stays_new_and_shows_the_first_difference():
 def test_a_harmless_edit_leaves_an_old_failure_old(edit):
     code, said = jobs(*HUNT, "--runs=3..6", "--no-shrink", bug="late", edit=edit, old="late")
     assert code == 0 and "ended in old failures" in said, said
+
+
+def test_a_bug_in_place_of_a_fixed_one_is_new():
+    hunt = [*HUNT, "--runs=5..6", "--no-shrink"]
+    assert jobs(*hunt, bug="late")[0] == 1
+    code, said = jobs(*hunt, bug="skips", old="late")
+    assert code == 1, said
+
+
+def test_a_failure_keeps_its_kind_when_its_line_moves(tmp_path):
+    source = "import stampede\nclass Node(stampede.Node):\n    def on_start(self):\n        {}\n"
+    source += "stampede.serve(Node, name='t')\n"
+    for name, code in (
+        ("old", "assert 1 > 2"),
+        ("moved", "pass\n        assert 1 > 2"),
+        ("other", "assert 2 > 3"),
+    ):
+        (tmp_path / f"{name}.py").write_text(source.format(code))
+    baseline = f"{COMMAND} --node {shlex.quote(python(tmp_path / 'old.py'))}"
+    for name, expected in ("moved", 0), ("other", 1):
+        options = ["--runs=1", "--no-shrink", "--baseline", baseline]
+        code, said = stampede(*HUNT, *options, node=python(tmp_path / f"{name}.py"))
+        assert code == expected, said
 
 
 def test_a_run_that_ends_its_process_can_be_old():
@@ -167,6 +192,7 @@ def test_a_corpus_never_excuses_the_return_of_a_fixed_bug(found, tmp_path):
     assert jobs(*hunt, "--runs=0")[0] == 0
     code, said = jobs(*hunt, "--runs=0", bug="twice")
     assert code == 1 and "fails again" in said, said
+    assert jobs(*hunt, "--runs=0", bug="twice", old="twice")[0] == 1
 
 
 def git(folder, *words):

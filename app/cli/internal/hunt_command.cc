@@ -279,6 +279,8 @@ class OneHunt {
     request.node_build = options_.context.node_build;
     // With another scenario, run seeds mean other runs, just as with another build.
     if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
+    // And another baseline would have excused other runs.
+    if (baseline_ != nullptr) request.node_build += "baseline-" + baseline_->id();
     request.hunt.protocol = std::string(chosen_.protocol->name());
     request.hunt.outline = internal::OutlineOf(*chosen_.protocol);
     request.hunt.options = chosen_.choice_options;

@@ -12,14 +12,10 @@ namespace {
 // Bounds the memory for the lines of one run.
 constexpr std::uint64_t kMaxComparedSteps = 50'000;
 
-std::string SignatureOfRun(const RunOutcome& run) {
-  return run.violation.has_value() ? SignatureOf(*run.violation) : "";
-}
-
 // What differs between two runs that act alike as long as both last; "" if nothing.
 std::string DifferenceOfEnds(const RunOutcome& before, const RunOutcome& after, bool are_as_long) {
   const bool is_cut = before.ending == Ending::kInterrupted || after.ending == Ending::kInterrupted;
-  if (SignatureOfRun(before) == SignatureOfRun(after))
+  if (FailureInAnyBuild(before.violation) == FailureInAnyBuild(after.violation))
     return are_as_long || is_cut ? "" : "the run ends at another step";
   const bool is_new =
       after.violation.has_value() && (!before.violation.has_value() || after.steps <= before.steps);
@@ -78,7 +74,8 @@ absl::StatusOr<ComparedRun> BuildPair::Compare(const std::string& scenario,
     probe = request;
     probe.lines_from = static_cast<std::uint64_t>(unequal - after.fingerprints.begin()) + 1;
     if (before.misfit.empty() && before.fingerprints == after.fingerprints &&
-        SignatureOfRun(before.result.run) == SignatureOfRun(after.result.run))
+        FailureInAnyBuild(before.result.run.violation) ==
+            FailureInAnyBuild(after.result.run.violation))
       return ComparedRun{.own = after.result};
     probe.until_step = std::min(until_step, probe.lines_from + 1);
     bool needs_whole_run = false;

@@ -28,7 +28,7 @@ namespace {
 constexpr char kAnswerPrefix[] = "stampede-build ";
 constexpr char kRunHasDied[] = "died";
 // A command may have to compile its program first.
-constexpr int kSecondsToGreet = 300;
+constexpr int kSecondsToGreet = 120;
 
 // Increase the last number when a request or an answer changes.
 std::string GreetingOf(const std::string& version) {
@@ -172,13 +172,13 @@ class BuildServer {
   }
 
   // Searches near a saved finding, as `run --search near` does.
-  void MoveToFailure(const std::string& signature, scenario::Scenario& saved) const {
+  void MoveToFailure(const std::string& failure, scenario::Scenario& saved) const {
     const ProtocolDriver& protocol = runs_->protocol();
     saved.expect = {};
     const auto first = RunAttempt(protocol, saved);
     if (!first.ok()) return;
     const auto is_another = [&](const auto&, const auto&, const Violation& violation) {
-      return SignatureOf(violation) != signature;
+      return FailureInAnyBuild(violation) != failure;
     };
     Rechecked searched = Recheck(protocol, saved, *first, SearchChoice::Depth::kNear, is_another);
     if (searched.failing.has_value()) saved = *std::move(searched.failing);
@@ -195,6 +195,30 @@ bool WriteAnswer(int out, const std::string& text) {
 }
 
 }  // namespace
+
+std::string FailureInAnyBuild(const std::optional<Violation>& violation) {
+  if (!violation.has_value()) return "";
+  std::string signature = SignatureOf(*violation);
+  // It may end with "FILE:LINE" or with "at FILE:LINE in FUNCTION".
+  const std::size_t function = signature.rfind(" in ");
+  const auto line_before = [&signature](std::size_t end) {
+    if (end == std::string::npos || end == 0) return std::string::npos;
+    const std::size_t colon = signature.find_last_not_of("0123456789", end - 1);
+    return colon < end - 1 && signature[colon] == ':' ? colon : std::string::npos;
+  };
+  if (const std::size_t colon = line_before(signature.size()); colon != std::string::npos)
+    return signature.substr(0, colon);
+  const std::size_t colon = line_before(function);
+  if (colon == std::string::npos) return signature;
+  const std::size_t file = signature.rfind(' ', colon) + 1;
+  const std::string frame = signature.substr(file) + ": ";
+  std::string code = WithoutData(violation->summary);
+  for (const std::string& detail : violation->details) {
+    if (const std::size_t at = detail.find(frame); at != std::string::npos)
+      code = detail.substr(at + frame.size());
+  }
+  return signature.erase(file, function - file) + ": " + code;
+}
 
 BuildRequest BuildRequest::ToRun(const ProtocolDriver& protocol, std::string scenario) {
   const Vocabulary vocabulary = protocol.vocabulary();
@@ -290,7 +314,9 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
     return absl::FailedPreconditionError(
         "the baseline was built with an earlier Stampede, which cannot be compared");
   }
-  return greeting.status();
+  return absl::UnavailableError(absl::StrCat(greeting.status().message(),
+                                             "\nThe command must take Stampede's arguments, as "
+                                             "`stampede --node 'python3 old/node.py'` does"));
 }
 
 absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Fork(const ServedBuild& build,

@@ -20,6 +20,10 @@
 
 namespace stampede::internal {
 
+// SignatureOf() without line numbers, which any edit above the place changes. The line's code, or
+// else the summary, tells two places in one function apart. "" if the run has no violation.
+std::string FailureInAnyBuild(const std::optional<Violation>& violation);
+
 struct BuildRequest {
   std::string protocol;
   std::string options = {};  // those of `hunt` that select the runs, without --defect
@@ -32,8 +36,8 @@ struct BuildRequest {
   // With `scenario`: the names of the build that recorded it (sim/engine/type_numbers.h).
   std::vector<std::string> messages = {};
   std::vector<std::string> timers = {};
-  // Unless empty, and unless the run has this signature, the answer is that of the first run near
-  // the scenario that has it. The scenario is a saved finding.
+  // Unless empty, and unless the run has this FailureInAnyBuild(), the answer is that of the first
+  // run near the scenario that has it. The scenario is a saved finding.
   std::string searches_for = {};
   bool wants_fingerprints = false;
   std::uint64_t lines_from = 0;  // the first step whose line is wanted; 0: none

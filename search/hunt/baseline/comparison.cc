@@ -10,7 +10,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/node_language.h"
-#include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/shrink.h"
 #include "stampede/scenarios/condition.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -25,10 +24,8 @@ std::uint64_t BySpeed(const ProtocolDriver& protocol, std::array<std::uint64_t, 
 }
 
 bool AreEqualRuns(const RunOutcome& a, const RunOutcome& b) {
-  const auto signature = [](const RunOutcome& run) {
-    return run.violation.has_value() ? SignatureOf(*run.violation) : "";
-  };
-  return a.fingerprint == b.fingerprint && a.steps == b.steps && signature(a) == signature(b);
+  return a.fingerprint == b.fingerprint && a.steps == b.steps &&
+         FailureInAnyBuild(a.violation) == FailureInAnyBuild(b.violation);
 }
 
 class Comparer {

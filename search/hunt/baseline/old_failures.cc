@@ -1,13 +1,26 @@
 #include "stampede/hunt/baseline/old_failures.h"
 
 #include "stampede/hunt/findings/shrinker.h"
-#include "stampede/replay/same_finding.h"
 
 namespace stampede::internal {
 namespace {
 
 bool IsSameFailure(const RunOutcome& run, const Violation& violation) {
-  return run.violation.has_value() && SignatureOf(*run.violation) == SignatureOf(violation);
+  return FailureInAnyBuild(run.violation) == FailureInAnyBuild(violation);
+}
+
+// After two long runs have diverged, they may well fail for different reasons: a change can fix one
+// bug and add another.
+bool IsSameEnd(const RunOutcome& run, const Violation& violation) {
+  return IsSameFailure(run, violation) && run.violation->at == violation.at &&
+         run.violation->node == violation.node;
+}
+
+BuildRequest RequestToRepeat(const ProtocolDriver& protocol, std::string scenario,
+                             const Violation& violation) {
+  BuildRequest request = BuildRequest::ToRun(protocol, std::move(scenario));
+  request.until_step = 4 * violation.step + 10'000;
+  return request;
 }
 
 // These only take away from the run. A search for other runs would often find the old bug, whatever
@@ -64,9 +77,7 @@ absl::Status OldFailures::error() const {
 
 bool OldFailures::FailsAlike(const ProtocolDriver& protocol, const std::string& scenario,
                              const Violation& violation) {
-  BuildRequest request = BuildRequest::ToRun(protocol, scenario);
-  request.until_step = 4 * violation.step + 10'000;
-  const auto answer = Ask(std::move(request));
+  const auto answer = Ask(RequestToRepeat(protocol, scenario, violation));
   return answer.ok() && IsSameFailure(answer->result.run, violation);
 }
 
@@ -75,7 +86,7 @@ bool OldFailures::IsOld(const SeededRuns& runs, const RunOutcome& outcome) {
   const Violation& violation = *outcome.violation;
   const auto answer = Ask({.protocol = std::string(protocol.name()), .seeds = {outcome.seed}});
   if (!answer.ok()) return false;
-  if (IsSameFailure(answer->outcomes.at(0), violation)) return true;
+  if (IsSameEnd(answer->outcomes.at(0), violation)) return true;
   CallOptions call;
   call.known_violation = violation.invariant;
   const auto recorded = executor_.Call(
@@ -94,9 +105,9 @@ bool OldFailures::IsOld(const SeededRuns& runs, const RunOutcome& outcome) {
 
 bool OldFailures::IsOld(const ProtocolDriver& protocol, const scenario::Scenario& failing,
                         const Violation& violation) {
-  if (FailsAlike(protocol, WriteScenario(failing, protocol.vocabulary(), ""), violation))
-    return true;
-  if (!error().ok()) return false;
+  const auto whole =
+      Ask(RequestToRepeat(protocol, WriteScenario(failing, protocol.vocabulary(), ""), violation));
+  if (!whole.ok() || IsSameEnd(whole->result.run, violation)) return whole.ok();
   // Any change of timing moves a long run off its bug. A reduced run depends on little else.
   CallOptions call;
   call.stop = setup_.baseline.stop;
@@ -105,7 +116,7 @@ bool OldFailures::IsOld(const ProtocolDriver& protocol, const scenario::Scenario
       IsFatal(violation.invariant));
   if (!reduced.ok() || reduced->value.empty()) return false;
   BuildRequest request = BuildRequest::ToRun(protocol, reduced->value);
-  request.searches_for = SignatureOf(violation);
+  request.searches_for = FailureInAnyBuild(violation);
   const auto answer = Ask(std::move(request));
   const bool is_old = answer.ok() && IsSameFailure(answer->result.run, violation);
   if (is_old) *has_reduced_ = true;

@@ -28,7 +28,8 @@ class OldFailures {
   // If a run was asked for, an error is also kept for error().
   absl::StatusOr<BuildAnswer> Ask(BuildRequest request);
 
-  // Tries the run's seed, and then its scenario.
+  // Tries the run's seed, and then its scenario. In a whole run, the baseline must also fail at the
+  // same time and node.
   bool IsOld(const SeededRuns& runs, const RunOutcome& outcome);
   // Tries the scenario as it is, and then reduced, with the search of a saved test.
   bool IsOld(const ProtocolDriver& protocol, const scenario::Scenario& failing,

@@ -50,12 +50,13 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
   for (const CorpusEntry& entry : *entries) {
     earlier_.insert(entry.id);
     if (entry.defect != setup_.defect || stop) continue;
-    const CorpusVerdict verdict =
+    CorpusVerdict verdict =
         RunEntry(setup_.corpus, entry, *setup_.protocol, limits,
                  /*searches=*/true, internal::AddCurrentSignatures, setup_.is_old);
     ++results_.entries_run;
     // Another bug often breaks the same invariant, also in the long run of the entry's trace.
     const bool is_back = verdict.fails && !verdict.is_of_trace && !entry.fixed.empty();
+    verdict.is_old &= !is_back;
     if (verdict.fails && verdict.decisions == 0 && !is_back && !verdict.is_old)
       known_[entry.id] = verdict.entry;
     if (StillFails(verdict)) {

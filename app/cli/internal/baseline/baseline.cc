@@ -22,13 +22,17 @@ class BaselineProcess final : public Baseline {
     for (const auto& protocol : protocols.protocols()) {
       if (chosen_ != nullptr && &*protocol != chosen_->protocol) continue;
       const auto answer = old_.Ask({std::string(protocol->name())});
-      if (answer.ok()) introduction_ = IntroduceBaseline(old_.setup(), *protocol, answer->facts);
+      if (answer.ok()) {
+        introduction_ = IntroduceBaseline(old_.setup(), *protocol, answer->facts);
+        id_ = answer->facts.id + answer->facts.defect;
+      }
       if (!absl::IsInvalidArgument(answer.status())) return answer.status();
       first.Update(answer.status());
     }
     return first;
   }
 
+  std::string id() const override { return id_; }
   std::string Introduction() const override { return introduction_; }
 
   bool IsOld(const SeededRuns& runs, const RunOutcome& outcome) override {
@@ -51,13 +55,14 @@ class BaselineProcess final : public Baseline {
            "reduced failures",
            "Some failures show on the baseline only after reducing, which can slip from a new bug "
            "to an old one.",
-           {"In a benchmark whose bugs all violate one invariant, 17% of hunts were wrongly green "
+           {"In a benchmark whose bugs all violate one invariant, 8% of hunts were wrongly green "
             "and 7% wrongly red."}});
     }
     if (!old_.error().ok()) {
-      caveats.push_back({kBadInput, "baseline",
-                         "The baseline failed, so old failures may have counted as new: " +
-                             std::string(old_.error().message())});
+      caveats.push_back(
+          {kBadInput, "baseline",
+           "The baseline failed, so old failures may have counted as new: " +
+               Replaced(std::string(old_.error().message()), {{"\n  |", ";"}, {"\n", ". "}})});
     }
     return caveats;
   }
@@ -70,10 +75,7 @@ class BaselineProcess final : public Baseline {
               Json()};
     }
     if (!compared->difference.has_value()) {
-      return {
-          {"The baseline acts alike in this run. It was not excused, because the run from which "
-           "it was shrunk passes there."},
-          Json()};
+      return {{"The baseline acts alike in this run, so there is no first difference."}, Json()};
     }
     FirstDifference first{ShowBothVersions(*compared->difference), ToJson(*compared->difference)};
     for (std::string& line : first.lines) line.insert(0, "  ");
@@ -99,6 +101,7 @@ class BaselineProcess final : public Baseline {
   internal::OldFailures old_;
   const ChosenRuns* const chosen_;
   std::string introduction_;
+  std::string id_;
 };
 
 }  // namespace

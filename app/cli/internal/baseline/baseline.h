@@ -26,6 +26,9 @@ class Baseline {
   // Lines for the start of a command's output.
   virtual std::string Introduction() const = 0;
 
+  // Changes with its code.
+  virtual std::string id() const = 0;
+
   // See OldFailures (hunt/baseline/old_failures.h).
   virtual bool IsOld(const SeededRuns& runs, const RunOutcome& outcome) = 0;
   virtual bool IsOld(const ProtocolDriver& protocol, const scenario::Scenario& failing,

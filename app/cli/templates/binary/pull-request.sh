@@ -8,7 +8,7 @@ old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
 git archive "$base" | tar -x -C "$old"
 # If this repository has the sources of the servers, build them here and in "$old".
-new() { stampede "$@" --cluster cluster.json --baseline "stampede --cluster $old/cluster.json"; }
+new() { stampede "$@" --cluster cluster.json --baseline "cd '$old' && stampede --cluster cluster.json"; }
 
 rm -rf stampede-findings/hunt stampede-findings/changes
 runs="--runs ${STAMPEDE_RUNS:-30} --seed $(git rev-parse HEAD)"

@@ -11,7 +11,7 @@ cmake -S "$old" -B "$old/build"
 cmake --build "$old/build" -j 2 --target protocol_name
 cmake -B build
 cmake --build build -j 2 --target protocol_name
-new() { build/protocol_name "$@" --baseline "$old/build/protocol_name"; }
+new() { build/protocol_name "$@" --baseline "cd '$old' && build/protocol_name"; }
 
 rm -rf stampede-findings/hunt stampede-findings/changes
 runs="--runs ${STAMPEDE_RUNS:-1000} --seed $(git rev-parse HEAD)"

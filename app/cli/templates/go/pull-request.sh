@@ -8,7 +8,7 @@ old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
 git archive "$base" | tar -x -C "$old"
 (cd "$old" && go build -o node .)
-new() { stampede "$@" --node "go run ." --baseline "stampede --node $old/node"; }
+new() { stampede "$@" --node "go run ." --baseline "cd '$old' && stampede --node ./node"; }
 
 rm -rf stampede-findings/hunt stampede-findings/changes
 runs="--runs ${STAMPEDE_RUNS:-300} --seed $(git rev-parse HEAD)"

@@ -7,7 +7,7 @@ base=$(git merge-base "${1:-origin/main}" HEAD)
 old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
 git archive "$base" | tar -x -C "$old"
-new() { stampede "$@" --node "python3 node.py" --baseline "stampede --node 'python3 $old/node.py'"; }
+new() { stampede "$@" --node "python3 node.py" --baseline "cd '$old' && stampede --node 'python3 node.py'"; }
 
 rm -rf stampede-findings/hunt stampede-findings/changes
 runs="--runs ${STAMPEDE_RUNS:-300} --seed $(git rev-parse HEAD)"
