@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from conftest import HERE, ROOT, python, stampede
+from conftest import HERE, ROOT, count, python, stampede
 
 COMMAND = shlex.quote(os.environ.get("STAMPEDE", ""))
 NODE = python("jobs.py")
@@ -68,7 +68,7 @@ def test_a_new_bug_stays_new_and_shows_the_first_difference():
     assert (first["role"], first["input_type"], first["what"]) == ("broker", "Done", "now writes")
 
 
-@pytest.mark.parametrize("edit", ["type", "ping"])
+@pytest.mark.parametrize("edit", count(["type"], ["type", "ping", "slower"]))
 def test_a_harmless_edit_leaves_an_old_failure_old(edit):
     code, said = jobs(*HUNT, "--runs=3..6", "--no-shrink", bug="late", edit=edit, old="late")
     assert code == 0 and "ended in old failures" in said, said
@@ -188,7 +188,8 @@ def test_a_corpus_never_excuses_the_return_of_a_fixed_bug(found, tmp_path):
     assert code == 0 and "by a guess" in said and "--baseline" in said, said
     code, said = jobs(*hunt, "--runs=0", bug="twice", old="twice")
     assert code == 0 and "as on the baseline" in said, said
-    assert jobs(*hunt, "--runs=0", bug="twice", old="")[0] == 1
+    if count(False, True):
+        assert jobs(*hunt, "--runs=0", bug="twice", old="")[0] == 1
     assert jobs(*hunt, "--runs=0")[0] == 0
     code, said = jobs(*hunt, "--runs=0", bug="twice")
     assert code == 1 and "fails again" in said, said
@@ -233,8 +234,9 @@ def test_the_script_of_a_new_project_fails_only_for_a_new_bug(tmp_path):
         command = ["sh", "pull-request.sh", "HEAD"]
         return subprocess.run(command, cwd=project, env=env, capture_output=True, text=True)
 
-    done = check()
-    assert done.returncode == 0 and "1 run is identical" in done.stdout, done.stdout + done.stderr
+    if count(False, True):
+        done = check()
+        assert done.returncode == 0 and "1 run is identical" in done.stdout, done.stdout
     shutil.rmtree(project / "scenarios")
     node = project / "node.py"
     node.write_text(node.read_text().replace("self.log: list[Request] = []", "raise KeyError"))

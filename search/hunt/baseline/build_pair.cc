@@ -118,8 +118,9 @@ absl::StatusOr<ComparedRun> BuildPair::CompareLines(const BuildRequest& request,
     FromJson(now[i]["at"], compared.at).IgnoreError();
   }
   needs_whole_run = !compared.difference.has_value() || comparer.has_met_lone_key();
-  if (std::string what =
-          DifferenceOfEnds(before.result.run, after.result.run, old.size() == now.size());
+  // Ignored steps count towards the length of a run.
+  const bool ends_alike = old.size() == now.size() || !comparer.used().empty();
+  if (std::string what = DifferenceOfEnds(before.result.run, after.result.run, ends_alike);
       !compared.difference.has_value() && !what.empty()) {
     compared.difference =
         shared == 0 ? BehaviorDifference() : DifferenceAt(now[shared - 1], std::string());
