@@ -283,8 +283,8 @@ std::set<std::string> OptionsOf(const std::string& command) {
   return options;
 }
 
-const char* const kCommands[] = {"hunt", "replay", "run", "shrink", "check",
-                                 "diff", "list",   "new", "man",    "completion"};
+const char* const kCommands[] = {"hunt",    "replay", "run", "shrink", "check",     "diff",
+                                 "compare", "list",   "new", "man",    "completion"};
 
 TEST(CommandLine, ManualPageAndCompletionNameAllThatTheHelpNames) {
   const std::string man = Stampede("man").out;

@@ -810,8 +810,6 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   command.AddExample("--for 8h --keep-going -o found",
                      "Hunt overnight, and save a scenario and a report for each kind of failure");
 
-  command.AddExample("--runs 1000 --baseline old/my-log",
-                     "Fail only for what an earlier build does not have too");
   if (context.takes_node) {
     command.AddExample(
         R"(--node "python3 node.py")",

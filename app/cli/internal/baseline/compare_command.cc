@@ -272,7 +272,7 @@ int RunCompare(const CompareOptions& options) {
 CommandWork CompareCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<CompareOptions>(context);
   command.AddExample("--baseline old/my-log", "List what this build does differently");
-  command.AddExample("--baseline old/my-log --runs 3000 --ignore Append.sent_at -o changes",
+  command.AddExample("--baseline old/my-log --ignore Append.sent_at -o changes",
                      "Leave out one field, and keep a scenario for each difference");
   command.Group("Comparison");
   command.Add("--baseline", options->baseline, kBaselineHelp);
