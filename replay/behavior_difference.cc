@@ -258,9 +258,9 @@ std::optional<BehaviorDifference> StepComparer::Compare(const Json& before, cons
 
   BehaviorDifference difference = DifferenceAt(after, std::move(what));
   difference.fields = std::move(fields);
-  for (std::size_t j = 0; j < old.size(); ++j) {
-    if (is_reordered || std::ranges::count(removed, &old[j]) > 0)
-      difference.effects.push_back(old[j].Line("- "));
+  for (const Effect& effect : old) {
+    if (is_reordered || std::ranges::count(removed, &effect) > 0)
+      difference.effects.push_back(effect.Line("- "));
   }
   for (std::size_t i = 0; i < now.size(); ++i) {
     if (is_changed[i]) difference.effects.push_back(old[*partners[i]].Line("- "));
