@@ -1,6 +1,6 @@
 """Measures --baseline and `compare`.
 
-    baseline.py BUILD_FOLDER colors [--half tuned|untuned] [--seed N] [--only SUBJECT]
+    baseline.py BUILD_FOLDER colors [--seed N] [--only SUBJECT]
     baseline.py BUILD_FOLDER defects [--runs N]
 
 `colors` hunts builds that have an old bug and a harmless edit, with and without a new bug, against
@@ -19,8 +19,8 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-# "old new". The pairs at even places were used for tuning. Those of `election` share its one
-# invariant. In `jobs`, which has a layout, only `hoards` violates another invariant.
+# "old new". The pairs of `election` were used for tuning, and share its one invariant. In `jobs`,
+# which has a layout, only `hoards` violates another invariant.
 PAIRS = {
     "election": "forgets-vote old-vote, old-vote forgets-vote, no-sync old-heartbeat,"
     " old-heartbeat no-sync, heartbeat-clears-vote second-restart, old-vote second-restart,"
@@ -59,14 +59,12 @@ def is_red(subject: Subject, bugs: str, edit: str, old: str | None) -> bool:
     return done.returncode == 1
 
 
-def colors(build: Path, half: str | None, seed: int, only: str | None) -> None:
+def colors(build: Path, seed: int, only: str | None) -> None:
     harmless: dict[tuple[str, str, str], bool] = {}  # whether the hunt was red
     harmful: dict[tuple[str, str, str, str], bool] = {}
     for name, pairs in PAIRS.items():
         subject = Subject(name, build, seed)
-        for place, pair in enumerate(pairs.split(",")):
-            if half not in (None, ("tuned", "untuned")[place % 2]) or only not in (None, name):
-                continue
+        for pair in pairs.split(",") if only in (None, name) else []:
             old, new = pair.split()
             for edit in EDITS[name]:
                 alone = harmless[name, old, edit] = is_red(subject, old, edit, old)
@@ -107,13 +105,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path)
     parser.add_argument("what", choices=["colors", "defects"])
-    parser.add_argument("--half", choices=["tuned", "untuned"])
     parser.add_argument("--only", choices=list(PAIRS))
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--runs", type=int, default=1000)
     options = parser.parse_args()
     if options.what == "colors":
-        colors(options.build.resolve(), options.half, options.seed, options.only)
+        colors(options.build.resolve(), options.seed, options.only)
     else:
         defects(options.build.resolve(), options.runs)
     print(f"{sum(os.times()[2:4]):.0f} CPU seconds")
