@@ -49,8 +49,8 @@ stampede_library(sim
 
 stampede_test(sim_test
   SOURCES
-    engine/barrier_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
-    engine/ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
+    barrier_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
+    ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc workload_test.cc world_test.cc
   DEPENDS
     stampede::sim)
