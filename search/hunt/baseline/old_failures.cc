@@ -59,8 +59,8 @@ absl::StatusOr<BuildAnswer> OldFailures::Ask(BuildRequest request) {
   absl::StatusOr<BuildAnswer> answer = BuildAnswer();
   if (process_ == nullptr || !process_->is_of_this_process()) {
     auto started = BuildProcess::Start(setup_.baseline);
-    process_ = started.ok() ? *std::move(started) : nullptr;
-    if (process_ == nullptr) answer = started.status();
+    if (!started.ok()) answer = started.status();
+    process_ = std::move(started).value_or(nullptr);
   }
   request.options = setup_.options;
   const bool asks_for_run = !request.seeds.empty() || !request.scenario.empty();
