@@ -153,8 +153,8 @@ std::uint64_t SumOf(const std::string& text, const std::string& pattern) {
 }
 
 // What a printed timeline has, read from its text alone.
-struct Printed {
-  explicit Printed(const std::string& out) {
+struct PrintedTimeline {
+  explicit PrintedTimeline(const std::string& out) {
     const std::regex row("^  ([ !x]) +([0-9]+) +([0-9.]+ )?[rc][0-9]+ .*");
     const std::regex loss(".* lost \\(([a-z ]+)\\): [rc][0-9]+->(.*?)( \\(.* similar\\))?");
     const std::regex delayed(".*, (early|late|duplicate|delayed)\\b.*");
@@ -208,7 +208,7 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
     const Result brief = Stampede(replay);
     if (brief.code != 1) continue;
     ++failing;
-    const Printed whole(Stampede(replay + " --whole --trace " + trace).out);
+    const PrintedTimeline whole(Stampede(replay + " --whole --trace " + trace).out);
     std::vector<std::uint64_t> steps;
     std::uint64_t losses = 0;
     std::uint64_t restarts = 0;
@@ -224,7 +224,7 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
     EXPECT_EQ(whole.losses, losses) << replay;
     EXPECT_GE(whole.crashes, restarts) << replay;
 
-    const Printed shown(brief.out);
+    const PrintedTimeline shown(brief.out);
     EXPECT_EQ(shown.steps.size() + shown.counted_steps, steps.size()) << replay;
     EXPECT_EQ(shown.faults + shown.counted_faults, whole.faults) << replay;
     EXPECT_EQ(shown.crashes, whole.crashes) << replay;

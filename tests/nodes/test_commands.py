@@ -28,7 +28,7 @@ def run(*command, cwd, **variables):
 def finding(python_project):
     code, said = hunt(NODE, *DEFECT, "--shrink-for", "20s", runs=100, cwd=python_project)
     assert code == 1, said
-    scenario = re.search(r"\n    \{\n.*?\n    \}\n", said, re.DOTALL)[0]
+    scenario = re.search(r'\n    \{"version".*?\n\n', said, re.DOTALL)[0]
     (python_project / "found.json").write_text(scenario)
     return said
 

@@ -94,7 +94,10 @@ void AddScenario(const FindingReport& report, bool whole, std::vector<TableLine>
                                           : "shrinking stopped at its limit, see --shrink-for and "
                                             "--shrink-runs";
   out.emplace_back();
-  if (!whole && (!report.scenario_file.empty() || lines.size() > kMaxScenarioLines)) {
+  // Only a hunt's directory has both. Other files are temporary, and the reader of a CI log does
+  // not have them.
+  const bool is_kept = report.scenario_file.ends_with("/story.json") && !report.page_file.empty();
+  if (!whole && (is_kept || lines.size() > kMaxScenarioLines)) {
     out.push_back({absl::StrCat("  Its scenario has ", report.size(),
                                 report.size() == 1 ? " action (" : " actions (", how_short,
                                 "). --whole prints it.")});
