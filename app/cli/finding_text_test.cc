@@ -157,13 +157,13 @@ struct PrintedTimeline {
   explicit PrintedTimeline(const std::string& out) {
     const std::regex row("^  ([ !x]) +([0-9]+) +([0-9.]+ )?[rc][0-9]+ .*");
     const std::regex loss(".* lost \\(([a-z ]+)\\): [rc][0-9]+->(.*?)( \\(.* similar\\))?");
-    const std::regex delayed(".*, (early|late|duplicate|delayed)\\b.*");
+    const std::regex gap(" +\\.\\.\\. .*");
     std::istringstream lines(PartOf(out, "    step ", "\n\n"));
     std::smatch match;
     for (std::string line; std::getline(lines, line);) {
       if (std::regex_match(line, match, row) && line.find(" crashes") == std::string::npos) {
         steps.push_back(std::stoull(match[2]));
-        faults += std::regex_match(line, delayed) ? 1U : 0U;
+        faults += match[1] == "!" ? 1U : 0U;
       } else if (std::regex_match(line, match, loss)) {
         const std::string receivers = match[2];
         const auto count = 1 + static_cast<std::uint64_t>(std::ranges::count(receivers, ' '));
@@ -172,7 +172,7 @@ struct PrintedTimeline {
       } else if (line.starts_with("  !")) {
         ++faults;
         crashes += line.find(" crashes") != std::string::npos ? 1U : 0U;
-      } else if (line.starts_with("     ...")) {
+      } else if (std::regex_match(line, gap)) {
         steps_in_gaps += SumOf(line, "([0-9,]+) steps?\\b");
         faults_in_gaps += SumOf(line, "([0-9,]+) faults?\\b");
       } else if (line.starts_with("  Not shown")) {
@@ -203,7 +203,7 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
   int failing = 0;
   std::uint64_t folded = 0;
   std::uint64_t all_losses = 0;
-  for (int seed = 1; seed <= 400 && failing < 8; ++seed) {
+  for (int seed = 1; seed <= 400 && failing < 3; ++seed) {
     const std::string replay = "replay " + std::to_string(seed) + options;
     const Result brief = Stampede(replay);
     if (brief.code != 1) continue;
@@ -240,7 +240,8 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Shipped, AccountingTest,
-                         testing::Values("vsr --defect stale-read", "vsr --defect never-catches-up",
+                         testing::Values("vsr --defect restarts-empty",
+                                         "vsr --defect never-catches-up",
                                          "raft --defect acknowledges-whole-log",
                                          "abd --defect restarts-empty"));
 

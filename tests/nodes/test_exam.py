@@ -20,7 +20,7 @@ BUGS = [
     ("leaseless-mutex", "never-releases", "progress", "has released it", 200, ALONE),
     ("mutex", "never-writes", "progress", "each write is refused", 200, ALONE),
     ("mutex", "never-releases", "progress", "each release is refused", 200, ALONE),
-    ("bag", "rebuilds", "convergence", "agree only for a while", 200, THREE),
+    ("bag", "rebuilds", "convergence", "then lose a write again", 200, THREE),
     ("counter", "wraps", "linearizability", "is not linearizable", 30, ALONE),
     ("cell", "first-wins", "convergence", "still has", 30, THREE),
     ("cell", "version-stops", "convergence", "still has", 100, THREE),

@@ -7,7 +7,7 @@ import pytest
 from conftest import ROOT, count, expect_finding, stampede
 
 EXAMPLE = ROOT / "examples/payments"
-BUGS = {"new-key": "charged twice", "late-outbox": "lack something", "expired-lock": "invented"}
+BUGS = {"new-key": "charged twice", "late-outbox": "write was lost", "expired-lock": "invented"}
 
 
 def with_bug(folder, bug):

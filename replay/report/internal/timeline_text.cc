@@ -181,7 +181,7 @@ std::string CountOmitted(const Timeline& timeline) {
   std::uint64_t lines = 0;
   std::uint64_t faults = 0;
   for (const Row& row : timeline.rows) {
-    if (row.omitted == Omitted::kNo) continue;
+    if (row.omitted == Omitted::kNo && row.kind != RowKind::kGap) continue;
     steps[row.omitted] += row.steps;
     lines += row.kind == RowKind::kOutput ? 1 : 0;
     faults += row.faults;
@@ -190,6 +190,7 @@ std::string CountOmitted(const Timeline& timeline) {
   AddCount(steps[Omitted::kRoutine], "boot or sync", "boots and syncs", counts);
   AddCount(steps[Omitted::kUnrelated], "unrelated step", "unrelated steps", counts);
   AddCount(steps[Omitted::kRepeated], "similar step", "similar steps", counts);
+  AddCount(steps[Omitted::kNo], "middle step", "middle steps", counts);  // of a very long run
   AddCount(lines, "line of output", "lines of output", counts);
   AddCount(faults, "similar fault", "similar faults", counts);
   return counts.empty() ? "" : "Not shown: " + stampede::internal::ListOf(counts, ", ") + ".";
