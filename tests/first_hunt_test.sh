@@ -18,7 +18,7 @@ hunt=(hunt vsr --defect transfer-truncates-log --seed 22 --jobs 1 --shrink-for 1
 finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -vE 'Replay it|Scenario:'; }
 "$first" "${hunt[@]}" >first.txt
 diff <(finding <first.txt) <("$whole" "${hunt[@]}" | finding)
-grep -q '^  x .* returns ' first.txt
+grep -q '^  x .* view timer' first.txt
 [[ ! -e built ]]
 
 # The line that the finding offers.

@@ -32,6 +32,6 @@ function(add_defect_test defect message)
   add_test(NAME ${defect} COMMAND rust_log run ${defect}.json)
   set_tests_properties(${defect} PROPERTIES PASS_REGULAR_EXPRESSION "FAIL.*${message}")
 endfunction()
-add_defect_test(sends-early "execute different commands")
+add_defect_test(sends-early "different commands at log index")
 add_defect_test(appends-overlap
   "panic at replog/src/lib.rs:[0-9]+:[0-9]+: a follower is ahead of the primary. follower: 3, primary: 2")

@@ -27,7 +27,7 @@ def project(tmp_path_factory):
 
 def test_the_saved_test_fails_with_the_bug(project):
     code, said = stampede("run", "--cluster=bug.json", "scenarios", cwd=project)
-    assert code == 1 and "not linearizable" in said, said
+    assert code == 1 and "linearizability" in said, said
 
 
 def test_the_saved_test_passes_without_it(project):
@@ -38,7 +38,7 @@ def test_the_saved_test_passes_without_it(project):
 
 def test_a_hunt_finds_the_bug(project):
     code, said = hunt(None, "--cluster=bug.json", "--no-shrink", runs=50, cwd=project)
-    assert code == 1 and "not linearizable" in said, said
+    assert code == 1 and "linearizability" in said, said
 
 
 def test_the_correct_service_passes_a_hunt(project):

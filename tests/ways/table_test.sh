@@ -81,7 +81,7 @@ expect "passes the correct store" 0 "" none --runs $clean_runs
 expect "notices each saboteur" 0 "" none --runs 200 --sabotage
 for bug in "${of_safety[@]}"; do
   finds "$bug" linearizability
-  if grep -Eq '^ +> .*waits: ' "$work/said"; then
+  if grep -Eq '(  |, )waits (true|false)' "$work/said"; then
     echo "FAILED $way: the finding shows the state of a client"
     failed=1
   fi
