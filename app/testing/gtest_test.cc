@@ -140,8 +140,7 @@ TEST(ExpectSurvives, NamesATestWithParametersToItsOwnProgram) {
 }
 
 TEST(ExpectSurvives, ShowsAMessageAsItShowsItself) {
-  EXPECT_THAT(HuntOfABadRing().message,
-              ContainsRegex("Token#[0-9]+ r[0-9]->r[0-9] after hop [0-9]"));
+  EXPECT_THAT(HuntOfABadRing().message, ContainsRegex("Token after hop [0-9] from r[0-9]"));
 }
 
 TEST(ExpectSurvives, MakesJustTheRunThatTheEnvironmentNames) {

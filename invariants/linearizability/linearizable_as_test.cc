@@ -296,8 +296,11 @@ void ExpectTheVerdictsOfCheck() {
       continue;
     }
     ASSERT_TRUE(corrupts) << clients.file();
-    ASSERT_THAT(violation->details[1],
-                testing::EndsWith("answered in step " + std::to_string(report.answered.number)))
+    // The wrong answer is the last of a conflict, or else the first line names its step.
+    const bool has_conflict = violation->details[0] == "these operations conflict:";
+    ASSERT_THAT(has_conflict ? violation->details.back() : violation->details[0],
+                testing::EndsWith((has_conflict ? " to " : "answered in step ") +
+                                  std::to_string(report.answered.number)))
         << clients.file();
     ++violations;
   }
