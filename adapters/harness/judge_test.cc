@@ -260,13 +260,13 @@ TEST(Judge, EachLevelAllowsWhatAStrongerOneForbids) {
   EXPECT_EQ(keeps(Promise::kSequential), "");
 
   history[3].client = 2;
-  EXPECT_THAT(keeps(Promise::kSequential), StartsWith("consistency: c2: read"));
+  EXPECT_THAT(keeps(Promise::kSequential), StartsWith("consistency: the response to c2"));
   EXPECT_THAT(keeps(Promise::kCausal), HasSubstr("violates the consistency model causal"));
   EXPECT_THAT(keeps(Promise::kMonotonic), HasSubstr("read -> 1 (step 41)"));
   EXPECT_EQ(keeps(Promise::kReadYourWrites), "");
 
   history[3].client = 0;
-  EXPECT_THAT(keeps(Promise::kReadYourWrites), StartsWith("consistency: c0: read"));
+  EXPECT_THAT(keeps(Promise::kReadYourWrites), StartsWith("consistency: the response to c0"));
   EXPECT_EQ(keeps(Promise::kEventual), "");
 
   history[3].result = Value(3);
@@ -277,7 +277,9 @@ TEST(Judge, EachLevelAllowsWhatAStrongerOneForbids) {
 TEST(Judge, DecidesAtTheEndWhatItHasPutOff) {
   std::vector<Made> history = Generate(Kind::kQueue, 1, 100, false);
   history.push_back({0, {kDequeue}, Value(7), 5000, 5001});
-  EXPECT_THAT(Verdict({Kind::kQueue}, history), HasSubstr("its dequeue, steps 5000 to 5001"));
+  EXPECT_THAT(
+      Verdict({Kind::kQueue}, history),
+      HasSubstr("dequeue returned 7, which is not linearizable; it was invoked in step 5000"));
 }
 
 TEST(Judge, ACasCannotDenyAKeyThatExists) {
