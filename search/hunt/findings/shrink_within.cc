@@ -199,7 +199,10 @@ class ShrinkReporter {
       auto result = protocol_.RunScenario(scenario, false, outputs);
       if (!result.ok()) return result.status();
       last.outcome = std::move(result->run);
-      if (last.outcome.violation.has_value()) last.told = TimelineOf(last.outcome, scenario);
+      // The timeline of a storm may exceed the child's memory limit. Its last events must do.
+      constexpr std::uint64_t kMaxSteps = 100'000;
+      if (last.outcome.violation.has_value() && (is_opaque() || last.outcome.steps <= kMaxSteps))
+        last.told = TimelineOf(last.outcome, scenario);
       return last;
     };
     CallOptions options;
