@@ -410,7 +410,7 @@ TEST(TimerValues, AScenarioFiresOneByItsValue) {
 }
 
 TEST(KeyedRecords, ATornCrashKeepsALaterRowWithoutAnEarlierOne) {
-  ExpectKeptFinding("--protocol alarms --defect torn-pair", "\"torn\"");
+  ExpectKeptFinding("--protocol alarms --defect torn-pair", "its last write is torn");
 }
 
 TEST(KeyedRecords, AScenarioGivesALogAsAList) {

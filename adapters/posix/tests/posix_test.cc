@@ -112,9 +112,9 @@ Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"}
   return RunProbe({"probe", "run", file.c_str()});
 }
 
-// A failing scenario is run twice more, to explain it.
-std::string Thrice(const std::string& notes) {
-  return notes + notes + notes;
+// A failing scenario is run once more, to explain it.
+std::string Twice(const std::string& notes) {
+  return notes + notes;
 }
 
 std::string RealCalls(std::uint64_t seed, unsigned pause) {
@@ -262,8 +262,8 @@ TEST(Program, FindsTheProtocolsOfTheInternet) {
 }
 
 TEST(Program, RunsItsHandlersAsItEnds) {
-  EXPECT_EQ(Play("exits").notes, Thrice("thread atexit on_exit7 destructor flushed"));
-  EXPECT_EQ(Play("exits-quickly").notes, Thrice("quick "));
+  EXPECT_EQ(Play("exits").notes, Twice("thread atexit on_exit7 destructor flushed"));
+  EXPECT_EQ(Play("exits-quickly").notes, Twice("quick "));
   EXPECT_EQ(Play("exits-at-once").notes, "");
 }
 
@@ -275,7 +275,7 @@ TEST(Program, HandlesSigpipeByAnyOfTheCalls) {
   std::string survived;
   for (int i = 0; i < 6; ++i) survived += "r0: write: EPIPE\n";
   const Played run = Play("ignores-sigpipe");
-  EXPECT_EQ(run.notes, Thrice(survived + "r0: handled once\nr0: write: EPIPE\n"));
+  EXPECT_EQ(run.notes, Twice(survived + "r0: handled once\nr0: write: EPIPE\n"));
   EXPECT_THAT(run.out, HasSubstr("SIGPIPE ends it"));
 }
 
@@ -412,7 +412,7 @@ TEST(Files, AShortWriteExcusesOnlyTheProgramThatStopsAtIt) {
 TEST(Files, AFullDiskExcusesTheProgramThatSeesIt) {
   const auto after = [](const char* does) {
     const Played run = Play(does, R"({"full-disk": "r0", "for": "10ms"}, {"run": "1s"})");
-    EXPECT_EQ(run.notes, run.code == 1 ? Thrice("full ") : "full ");
+    EXPECT_EQ(run.notes, run.code == 1 ? Twice("full ") : "full ");
     return run.code;
   };
   EXPECT_EQ(after("stops-at-full-disk"), 0);

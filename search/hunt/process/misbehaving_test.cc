@@ -72,7 +72,9 @@ TEST_P(MisbehavingTest, IsAFindingWithItsSeedAndItsStory) {
   EXPECT_THAT(one.out, HasSubstr("VIOLATION " + std::string(test.violation)));
   EXPECT_THAT(one.out, HasSubstr(std::string(test.says)));
   EXPECT_THAT(one.out, HasSubstr("replay "));
-  EXPECT_THAT(one.out, HasSubstr("scenario that fails like this"));
+  // A long scenario is counted, not printed.
+  EXPECT_THAT(one.out,
+              HasSubstr(test.defect == "floods" ? "Its scenario has" : "scenario that fails like"));
 }
 
 TEST_P(MisbehavingTest, IsTheSameFindingOnTwoJobs) {
