@@ -80,7 +80,8 @@ def test_a_full_disk_cuts_a_write_where_ext4_does(tmp_path):
     expect_only_in_kernel_3(tmp_path, text, ["full_disk"], {"at": "0.5s", "full-disk": "r0"})
 
 
-def test_a_short_log_is_cut_only_where_a_longer_one_could_be(tmp_path):
+@pytest.mark.parametrize("file_system", ["posix", "ext4"])
+def test_a_short_log_is_cut_only_under_posix(tmp_path, file_system):
     source = """
 logs = {(size, n): os.open(f"{size}-{n}", os.O_CREAT | os.O_WRONLY)
         for size in range(1, 66) for n in range(1, 6)}
@@ -94,8 +95,16 @@ for (size, n), log in logs.items():
         pass
 """
     steps = [{"at": "0.5s", "full-disk": "r0"}, {"run": "2s"}]
-    lines = printed(tmp_path, python_node(tmp_path, source), *steps, kernel=3)
+    option = cluster(
+        tmp_path,
+        ["python3", "-Sc", "import os, time" + source + "time.sleep(99)"],
+        file_system=file_system,
+    )
+    lines = printed(tmp_path, option, *steps, kernel=3)
     cuts = {tuple(map(int, line.split())) for line in lines}
+    if file_system == "ext4":
+        assert len(lines) == 65 * 5 and all(size == taken for size, taken in cuts)
+        return
     assert cuts <= {(size, 4096 * block % size) for size in range(1, 66) for block in range(65)}
     assert {size for size, _ in cuts} == {size for size in range(1, 66) if 4096 % size}
 

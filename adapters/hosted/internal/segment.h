@@ -44,7 +44,8 @@ struct Segment {
   // The faults of a sender that reads nothing. Stored fingerprints predate them.
   bool is_stopped = false;
   bool has_full_buffers = false;
-  STAMPEDE_LEFT_OUT(is_stopped, has_full_buffers)
+  std::uint32_t receive_buffer = 0;  // that its program has asked for
+  STAMPEDE_LEFT_OUT(is_stopped, has_full_buffers, receive_buffer)
   STAMPEDE_FIELDS(Segment, port, caller_port, from_caller, number, caller_boot, callee_boot, offset,
                   bytes, received, consumed, asks)
 };

@@ -109,16 +109,19 @@ std::size_t Transport::RoomOf(const Connection& connection) const {
     ReportHitInStep(FaultHit::kFullBuffer);
     return 0;
   }
-  // Whoever keeps writing to a stopped peer fills any buffer, but not within a run. A sender that
-  // gives up after a few messages never blocks on Linux.
-  constexpr int kMaxUnreadWrites = 6;
-  if (connection.is_peer_stopped && connection.unread_writes > kMaxUnreadWrites &&
+  // A run is too short to fill the usual buffers of a stopped peer. Under memory pressure Linux
+  // shrinks them, but never below the minimum of tcp_wmem, or what a program has set (tcp(7)).
+  constexpr std::size_t kMinBuffer = 4'096;
+  const std::size_t unread = connection.written() - connection.read_by_peer;
+  const std::size_t least =
+      std::max(kMinBuffer, connection.send_buffer) + connection.peer_receive_buffer;
+  if (connection.is_peer_stopped && unread >= least &&
       (faults_.full_buffers || connection.has_peer_full_buffers)) {
     stampede::internal::ReportHit(
         {FaultHit::kFullBuffer, faults_.full_buffers ? self_ : connection.peer});
     return 0;
   }
-  return kBuffer - (connection.written() - connection.read_by_peer);
+  return kBuffer - unread;
 }
 
 std::size_t Transport::Write(Id id, std::string_view bytes) {
@@ -133,7 +136,6 @@ std::size_t Transport::Write(Id id, std::string_view bytes) {
     if (connection->split_at <= connection->sent || (Mix(entropy_, at) & 1) != 0)
       connection->split_at = at;
   }
-  if (size > 0 && std::exchange(connection->written_at, now_) != now_) ++connection->unread_writes;
   connection->unacked.append(bytes.substr(0, size));
   if (size < bytes.size() && !std::exchange(connection->blocked, true))
     connection->sends_now = connection->state == StreamState::kOpen;
@@ -171,6 +173,13 @@ void Transport::Shutdown(Id id, bool both_directions) {
 
 void Transport::SetResetsAtClose(Id id, bool resets) {
   if (Connection* const connection = Owned(id)) connection->resets_at_close = resets;
+}
+
+void Transport::SetBuffers(Id id, std::size_t send, std::size_t receive) {
+  Connection* const connection = Owned(id);
+  if (connection == nullptr) return;
+  connection->send_buffer = std::min(send, kBuffer);
+  connection->receive_buffer = std::min(receive, kBuffer);
 }
 
 void Transport::SetPatience(Id id, const Patience& patience) {
@@ -215,6 +224,7 @@ void Transport::Send(SegmentKind kind, Connection& connection, std::string_view 
   segment.asks = connection.blocked || connection.tries > 0;
   segment.is_stopped = tells_of_stops_ && faults_.stopped;
   segment.has_full_buffers = faults_.full_buffers;
+  segment.receive_buffer = static_cast<std::uint32_t>(connection.receive_buffer);
   connection.sent += bytes.size();
   connection.sends_now = false;
   connection.ack_at.reset();
@@ -500,7 +510,7 @@ void Transport::TakeAck(Id id, Connection& connection, const Segment& segment) {
   }
   connection.is_peer_stopped = segment.is_stopped;
   connection.has_peer_full_buffers = segment.has_full_buffers;
-  if (segment.consumed > connection.read_by_peer) connection.unread_writes = 0;
+  connection.peer_receive_buffer = segment.receive_buffer;
   connection.read_by_peer = std::max(connection.read_by_peer, segment.consumed);
   if (!connection.blocked || RoomOf(connection) == 0) return;
   connection.blocked = false;

@@ -72,8 +72,10 @@ class Transport {
     bool blocked = false;    // a write has found no room
     bool is_peer_stopped = false;
     bool has_peer_full_buffers = false;
-    int unread_writes = 0;  // the moments with a write, since the peer was last seen to read
-    LocalTime written_at;
+    // What the programs have set as SO_SNDBUF and SO_RCVBUF; 0 if nothing.
+    std::size_t send_buffer = 0;
+    std::size_t receive_buffer = 0;
+    std::size_t peer_receive_buffer = 0;
     bool resets_at_close = false;  // SO_LINGER with a time of 0
 
     std::string inbox;
@@ -144,6 +146,7 @@ class Transport {
   void Consume(Id id, std::size_t size);
   void Shutdown(Id id, bool both_directions = false);
   void SetResetsAtClose(Id id, bool resets);
+  void SetBuffers(Id id, std::size_t send, std::size_t receive);
   void SetPatience(Id id, const Patience& patience);
   // Resets the connection if it has bytes to read, as Linux does, or if `resets`.
   void Close(Id id, bool resets = false);

@@ -25,23 +25,33 @@ Result Struck(Process& process, std::string_view call, std::uint64_t inode, int 
   return -error;
 }
 
-// Where a write of this range stops on a full disk. ext4 fills the blocks that the file has. A
-// run's logs are often shorter than a block, so an append within one stops at its most aligned
-// offset: that is where a block would end in a longer log. Aligned records are never cut.
-std::uint64_t EndOfRoom(const hosted::internal::Content& content, std::uint64_t begin,
-                        std::uint64_t end) {
-  constexpr std::uint64_t kBlock = hosted::internal::Content::kBlockSize;
-  const auto round_up = [](std::uint64_t at, std::uint64_t unit) {
-    return (at + unit - 1) / unit * unit;
-  };
-  while (content.HasRoom(begin, std::min(round_up(begin + 1, kBlock), end)))
-    begin = round_up(begin + 1, kBlock);
-  const std::uint64_t block = begin / kBlock * kBlock;
-  if (!content.HasRoom(block, block + 1)) return begin;
+constexpr std::uint64_t kBlock = hosted::internal::Content::kBlockSize;
+
+std::uint64_t RoundUp(std::uint64_t at, std::uint64_t unit) {
+  return (at + unit - 1) / unit * unit;
+}
+
+// Where a write of this range stops on a full disk. ext4 fills the blocks that the file has.
+std::uint64_t EndOfBlocks(const hosted::internal::Content& content, std::uint64_t begin,
+                          std::uint64_t end) {
+  while (begin < end) {
+    const std::uint64_t block = begin / kBlock * kBlock;
+    const std::uint64_t next = std::min(block + kBlock, end);
+    if (!content.HasRoom(block, block + 1) && !content.HasRoom(begin, next)) break;
+    begin = next;
+  }
+  return begin;
+}
+
+// POSIX lets it stop anywhere. A run's logs are often shorter than a block, so an append within one
+// stops at its most aligned offset: that is where a block would end in a longer log.
+std::uint64_t EndOfPosixRoom(const hosted::internal::Content& content, std::uint64_t begin,
+                             std::uint64_t end) {
+  if (const std::uint64_t stop = EndOfBlocks(content, begin, end); stop < end) return stop;
   begin = std::clamp(content.size(), begin, end - 1);
   std::uint64_t unit = kBlock;
-  while (round_up(begin, unit) >= end) unit /= 2;
-  return round_up(begin, unit);
+  while (RoundUp(begin, unit) >= end) unit /= 2;
+  return RoundUp(begin, unit);
 }
 
 bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
@@ -150,10 +160,16 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   std::size_t room = bytes.size();
   if (const auto& content = volume.image().contents.at(inode_);
       volume.faults().full && !content.HasRoom(begin, begin + room)) {
+    if (process_.system().traits.version <= 2 || (flags & O_DIRECT) != 0) {
+      room = 0;
+    } else if (process_.system().host.file_system() == hosted::FileSystemKind::kExt4) {
+      room = EndOfBlocks(content, begin, begin + room) - begin;
+    } else {
+      room = begin == end_of_room_ ? 0 : EndOfPosixRoom(content, begin, begin + room) - begin;
+    }
+  }
+  if (room < bytes.size()) {
     ReportHitInStep(FaultHit::kFullDisk);
-    const bool may_cut =
-        process_.system().traits.version > 2 && (flags & O_DIRECT) == 0 && begin != end_of_room_;
-    room = may_cut ? EndOfRoom(content, begin, begin + room) - begin : 0;
     end_of_room_ = begin + room;
     if (room == 0) return Struck(process_, "write", inode_, ENOSPC);
     volume.TellFailure("write", inode_,

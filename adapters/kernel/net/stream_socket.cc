@@ -43,6 +43,10 @@ void StreamSocket::OnOption() {
   };
   const auto lingers = Option<linger>(SOL_SOCKET, SO_LINGER);
   process_.transport().SetResetsAtClose(id_, lingers.l_onoff != 0 && lingers.l_linger == 0);
+  const auto size_of = [this](int name) {
+    return static_cast<std::size_t>(std::max(Option<int>(SOL_SOCKET, name), 0));
+  };
+  process_.transport().SetBuffers(id_, size_of(SO_SNDBUF), size_of(SO_RCVBUF));
   process_.transport().SetPatience(
       id_,
       {Option<int>(SOL_SOCKET, SO_KEEPALIVE) != 0, Seconds(option(TCP_KEEPIDLE, kKeepIdleOfLinux)),

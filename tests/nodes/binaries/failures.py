@@ -72,7 +72,7 @@ def writes_at_once():
         time.sleep(TIMEOUT / 2)
 
 
-def journal(append):
+def journal(append, padding=b""):
     """Keeps each number as a line. Pages that failed to sync are readable, so it copies the log."""
     with open("log", "a+b") as old:
         old.seek(0)
@@ -87,8 +87,8 @@ def journal(append):
     def store(line):
         if not line.endswith("\n"):
             raise OSError
-        require(int(line) == 0 or b"number %d\n" % (int(line) - 1) in lines)
-        append(log, record := b"number %d\n" % int(line))
+        require(int(line) == 0 or b"number %d%s\n" % (int(line) - 1, padding) in lines)
+        append(log, record := b"number %d%s\n" % (int(line), padding))
         lines.append(record)
 
     serve(store)
@@ -128,7 +128,7 @@ def keeps_cut_record():
             raise
         or_exit(os.fsync, log)
 
-    journal(append)
+    journal(append, bytes(3000))  # ext4 cuts only a record that needs another block
 
 
 def replicates():
@@ -148,7 +148,7 @@ def replicates():
                 with contextlib.suppress(OSError):
                     peer = peers.pop(host, None) or socket.create_connection((host, 7001), 0.03)
                     peer.setblocking(BROKEN)
-                    peer.sendall(line)
+                    peer.sendall(line * 60)  # Linux takes at least 4 KiB
                     peers[host] = peer
             client.sendall(line)
 

@@ -110,8 +110,9 @@ def dual_stack():
 
 
 def full_disk():
-    """Each write reaches beyond the last block of its file. The disk fills during the pause."""
+    """Most writes reach beyond the last block of their file. The disk fills during the pause."""
     sizes = [(0, 100), (1, 4096), (3000, 3000), (4090, 7), (4096, 9), (5000, 20000), (8191, 2)]
+    sizes += [(26, 27), (4000, 90)]
     files = {os.open(str(size), os.O_CREAT | os.O_WRONLY): size for size in sizes}
     for file, (before, _) in files.items():
         os.write(file, bytes(before))
