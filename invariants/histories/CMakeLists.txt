@@ -8,7 +8,7 @@ stampede_library(histories
     models/direct_calls.h models/direct_rules.h models/object_models.h models/own_calls.h models/unique_containers.h
     read/call_rows.h read/defaults.h read/outcome.h
     read/direct_types.h read/elements.h read/history_builder.h read/line_order.h read/notation.h read/readers.h read/record.h
-    read/record_interpreter.h read/recorded_call.h read/transactions.h
+    read/record_interpreter.h read/recorded_call.h read/ties.h read/transactions.h
   SOURCES
     consistency.cc datum.cc explanation.cc hints.cc history_check.cc history_reader.cc
     history_text.cc model_description.cc offline_checker.cc origins.cc shipped_types.cc
@@ -20,7 +20,7 @@ stampede_library(histories
     read/csv.cc read/direct_types.cc read/elements.cc read/history_builder.cc read/jepsen.cc read/json_history.cc
     read/call_rows.cc read/defaults.cc read/line_order.cc read/outcome.cc
     read/notation.cc read/object_interpreter.cc read/operations_json.cc read/own_interpreter.cc read/readers.cc
-    read/record.cc read/record_interpreter.cc read/recorded_call.cc read/tipocket.cc read/transactions.cc
+    read/record.cc read/record_interpreter.cc read/recorded_call.cc read/ties.cc read/tipocket.cc read/transactions.cc
   DEPENDS
     stampede::invariants absl::flat_hash_map absl::status absl::statusor Threads::Threads
   PRIVATE_DEPENDS

@@ -224,7 +224,8 @@ class Reading {
     guesses_ = {};
     const auto notice = [&](Record& record) {
       some_ = true;
-      if (!options_.columns.empty() && record.call == 0 && format_ != HistoryFormat::kCsv) {
+      if (options_.columns.size() + options_.operations.size() > 0 && record.call == 0 &&
+          format_ != HistoryFormat::kCsv) {
         if (MeaningOf("key", options_) == ColumnMeaning::kSkip) record.has_key = false;
         if (auto status = ApplyMeanings(options_, record); !status.ok()) return status;
       }
@@ -315,11 +316,14 @@ class Reading {
     const auto take = [this](std::string_view what, bool erases) -> std::uint64_t {
       const auto found = passed_over_.find(what);
       const std::uint64_t count = found == passed_over_.end() ? 0 : found->second;
-      if (erases && count > 0) passed_over_.erase(found);
+      if (erases && found != passed_over_.end()) passed_over_.erase(found);
       return count;
     };
     guesses_.model = recorded.guesses.model;
     guesses_.columns = SkippedColumns(passed_over_, options_);
+    guesses_.ties = take(kTies, true);
+    guesses_.unordered_ties = take(kUnorderedTies, true);
+    guesses_.client_orders = take(kClientOrders, true);
     guesses_.omits_answers = take(kReadsWithoutValue, true) > 0;
     guesses_.lacks_outputs = take(kReadsWithoutOutput, true) > 0;
     guesses_.has_silent_cas = take(kSilentFailures, true) > 0 && options_.compared.empty();
@@ -337,6 +341,7 @@ class Reading {
     }
   }
 
+  const ReadOptions& options() const { return options_; }
   Header& header() { return header_; }
   PassedOver& passed_over() { return passed_over_; }
   std::vector<std::string>& notes() { return notes_; }
@@ -412,7 +417,9 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordTaker tak
   if (!status.ok()) return status;
   if (status = order.CheckFields(places); !status.ok()) return status;
   if (order.late() > 0) {
-    if (status = order.Sort(records, places); !status.ok()) return status;
+    if (status = order.Sort(records, reading.options().tie_order, places, reading.passed_over());
+        !status.ok())
+      return status;
   }
   Record record;
   for (const PlacedRecord& place : places) {

@@ -123,6 +123,9 @@ struct ReadOptions {
   std::string time_unit = {};
   std::string duration_unit = {};
   std::optional<std::string> absent = {};  // the value that stands for an absent key
+  std::map<std::string, std::string, std::less<>> operations = {};  // other names, in any case
+  // How events with equal times are ordered: see read/ties.h. Default: their operations overlap.
+  std::optional<std::uint32_t> tie_order = {};
 };
 
 // A status or error whose meaning is open, and the operations that end with it.
@@ -174,6 +177,10 @@ struct RecordedHistory {
     std::uint64_t ok_writes = 0;
     std::map<std::string, OpenWord, std::less<>> words = {};
     bool lacks_outputs = false;  // some read has only the field that writes have for their value
+    // See read/ties.h.
+    std::uint64_t ties = 0;
+    std::uint64_t unordered_ties = 0;
+    std::uint64_t client_orders = 0;
   };
   Guesses guesses = {};
   std::vector<FailedCall> failed = {};  // in the order in which they failed

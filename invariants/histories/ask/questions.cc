@@ -73,7 +73,7 @@ class Questioner {
       if (!asked.answers.empty() && !asked.answers[0].options.columns.contains(role.column))
         continue;
       ReadOptions other = options_;
-      other.columns[role.column] = role.meaning;
+      Name(role, other);
       if (role.words.empty()) {
         if (MattersAs(role, other)) AskAboutColumn(role, asked);
         continue;
@@ -122,6 +122,17 @@ class Questioner {
     if (!options.assumed.has_value()) options.assumed.emplace();
     (*options.assumed)[word] = outcome;
   }
+  bool IsPartOfKey(const ColumnRole& role) const {
+    return role.meaning == ColumnMeaning::kKey && guesses_.has_keys;
+  }
+  void Name(const ColumnRole& role, ReadOptions& options) const {
+    options.columns[role.column] = role.meaning;
+    // In events and in nested objects, a named key would replace the usual one.
+    const std::string parent = role.column.substr(0, role.column.rfind('.') + 1);
+    const bool is_flat = first_.file.format == HistoryFormat::kOperations && parent.empty();
+    if (IsPartOfKey(role) && !is_flat && !NamesColumn(options_, ColumnMeaning::kKey))
+      options.columns.emplace(parent + "key", ColumnMeaning::kKey);
+  }
   Answer With(std::string assumes, absl::FunctionRef<void(ReadOptions&)> change) const {
     Answer answer = {{std::move(assumes)}, options_};
     change(answer.options);
@@ -154,6 +165,7 @@ class Questioner {
   }
   void AskAboutColumn(const ColumnRole& role, Inquiry& asked) const {
     const char* const what = role.meaning == ColumnMeaning::kOutput  ? "holds the answers"
+                             : IsPartOfKey(role)                     ? "is a part of the key"
                              : role.meaning == ColumnMeaning::kKey   ? "names the keys"
                              : role.meaning == ColumnMeaning::kValue ? "holds the amounts"
                              : role.meaning == ColumnMeaning::kSwapped
@@ -164,8 +176,7 @@ class Questioner {
       asked.answers = {With(column + "means something else", [&](ReadOptions& its) {
         its.columns[role.column] = ColumnMeaning::kSkip;
       })};
-    Answer answer =
-        With(column + what, [&](ReadOptions& its) { its.columns[role.column] = role.meaning; });
+    Answer answer = With(column + what, [&](ReadOptions& its) { Name(role, its); });
     for (const std::string& word : role.ok) {
       if (!word.empty()) answer.options.outcomes.emplace(word, Outcome::kOk);
     }
@@ -377,17 +388,25 @@ Inquiry NextQuestion(std::string_view text, const ReadOptions& options,
 
 Inquiry Inquire(std::string_view text, const ReadOptions& options,
                 const absl::StatusOr<Interpretation>& first, Judge judge) {
-  constexpr std::size_t kMaxAnswers = 8;
+  constexpr std::size_t kMaxAnswers = 16;
   Inquiry all = NextQuestion(text, options, first, judge);
-  // An answer may raise another question. The user gets all of them at once, while they are few.
+  // An answer may raise another question. The user gets all of them at once, while they are few, so
+  // that each suggested command gives a verdict.
+  std::string error;
   for (std::size_t left = all.answers.size(), asked = 0; left > 0 && ++asked <= 2 * kMaxAnswers;) {
     const auto at = all.answers.begin() + static_cast<std::ptrdiff_t>(--left);
     const auto judged = judge(at->options);
     Inquiry next = NextQuestion(text, at->options, judged, judge);
-    if (!judged.ok() && next.answers.empty())
-      at->assumes.push_back("that still leaves: " + std::string(judged.status().message()));
-    if (next.answers.empty() || all.answers.size() + next.answers.size() > kMaxAnswers + 1)
+    if (next.answers.empty()) {
+      if (judged.ok()) continue;
+      error = std::string(judged.status().message());
+      all.answers.erase(at);
       continue;
+    }
+    if (all.answers.size() + next.answers.size() > kMaxAnswers + 1) {
+      at->assumes.emplace_back("this leads to one more question");
+      continue;
+    }
     for (const std::string& question : next.questions) {
       if (std::ranges::count(all.questions, question) == 0) all.questions.push_back(question);
     }
@@ -396,7 +415,41 @@ Inquiry Inquire(std::string_view text, const ReadOptions& options,
     all.answers.insert(all.answers.erase(at), next.answers.begin(), next.answers.end());
     left += next.answers.size();
   }
+  if (all.answers.empty() && !error.empty())
+    all.questions.push_back("None of these readings gives a verdict. Fix this first: " + error);
   return all;
+}
+
+TieReading SettleTies(const ReadOptions& options, const RecordedHistory& passing,
+                      bool has_real_time, Judge judge) {
+  constexpr std::uint64_t kMaxClients = 64;
+  const RecordedHistory::Guesses& guesses = passing.guesses;
+  if (guesses.ties == 0) return {};
+  const auto verdict_of = [&](std::uint32_t order) {
+    ReadOptions stricter = options;
+    stricter.tie_order = order;
+    const auto judged = judge(stricter);
+    return judged.ok() ? judged->verdict : Verdict::kUnknown;
+  };
+  const Verdict strictest = verdict_of(0);
+  const std::string advice =
+      " Operations with equal times count as overlapping, which can hide a violation. Log finer "
+      "times";
+  if (strictest == Verdict::kOk && (guesses.unordered_ties == 0 || !has_real_time)) return {};
+  // The strictest order includes that of each client.
+  const std::uint64_t clients = strictest == Verdict::kOk ? 0 : guesses.client_orders;
+  for (std::uint32_t order = 1; order <= std::min(clients, kMaxClients); ++order) {
+    if (verdict_of(order) != Verdict::kViolation) continue;
+    return {order,
+            "the verdict depends on a tie: a client that never has two calls open otherwise counts "
+            "as making its calls with equal times in the order of the file. If they may overlap, "
+            "give --order time"};
+  }
+  return {std::nullopt, (strictest == Verdict::kViolation
+                             ? "ties decide this verdict: the history fails if each return came "
+                               "before the calls with the same time."
+                             : "ties may decide this verdict: not all their orders were checked.") +
+                            advice};
 }
 
 }  // namespace stampede::internal

@@ -6,6 +6,7 @@
 #ifndef STAMPEDE_HISTORIES_ASK_QUESTIONS_H_
 #define STAMPEDE_HISTORIES_ASK_QUESTIONS_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,6 +42,15 @@ struct Inquiry {
 // `first` is the result of `judge(options)`. REQUIRES: `options.assumed` is set.
 Inquiry Inquire(std::string_view text, const ReadOptions& options,
                 const absl::StatusOr<Interpretation>& first, Judge judge);
+
+// Whether a history passes only because operations with equal times overlap (read/ties.h).
+struct TieReading {
+  std::optional<std::uint32_t> order = {};  // a true order of the ties with which it fails
+  std::string note = {};                    // empty if it passes in every order
+};
+// `passing` was read with `options`. `has_real_time`: the level compares times across clients.
+TieReading SettleTies(const ReadOptions& options, const RecordedHistory& passing,
+                      bool has_real_time, Judge judge);
 
 }  // namespace stampede::internal
 

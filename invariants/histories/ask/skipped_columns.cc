@@ -26,6 +26,19 @@ bool NamesStatuses(std::string_view column) {
          !Resembles(Words::kNoFailureName, column);
 }
 
+bool IsNamedLikeStatus(std::string_view column) {
+  return NamesStatuses(column) || Matches("*code|http*", column);
+}
+
+// Where an operation was served says neither how it ended, nor which object it was about.
+bool NamesServers(std::string_view column) {
+  return Matches(
+             "*server*|*node*|*host*|*replica*|*endpoint*|*instance*|*peer*|*leader*|*region*|*"
+             "zone*",
+             column) &&
+         !IsNamedLikeStatus(column) && !Matches("*error*|*status*|*result*", column);
+}
+
 bool ReadsValue(const Datum& steps) {
   return std::ranges::any_of(steps.items, [](const Datum& step) {
     return step.items.size() == 3 && IsAnswered(step.items[0].text) && !step.items[2].is_nil();
@@ -87,18 +100,24 @@ struct Survey {
     }
     return values == 0 ? 0 : static_cast<double>(values) / static_cast<double>(cells);
   }
-  // Whether nearly all reads return a value that was written with the same cell.
-  bool HoldsKeys() const {
+  // Whether so many tenths of the reads return a value that was written with the same cell.
+  bool HoldsKeys(std::uint64_t tenths) const {
     const auto same = std::ranges::count_if(answered, [this](const auto& answer) {
       const auto found = written.find(answer.first);
       return found != written.end() && found->second.contains(answer.second);
     });
-    return answer_words.size() > 1 && 10 * static_cast<std::uint64_t>(same) >= 9 * answers;
+    return answer_words.size() > 1 && 10 * static_cast<std::uint64_t>(same) >= tenths * answers;
   }
   // Whether compare-and-sets have a flag here, and it is false for one that counts as ok.
   bool MayHoldSwaps() const {
     return Has([](auto& word, auto& use) { return use.ok_swaps > 0 && !IsTrue(word); }) &&
            Has([](auto& word, auto& use) { return use.swaps > 0 && !word.empty(); }) && IsFlag();
+  }
+  bool HasWordsOfStatuses() const {
+    return IsFlag() || Has([](auto& word, auto&) {
+             return !word.empty() &&
+                    (OutcomeOf(word).has_value() || IsOneOf(Words::kTimeout, word));
+           });
   }
   static bool IsTrue(const std::string& word) { return IsOneOf(Words::kTrue, word); }
   bool IsFlag() const {
@@ -142,7 +161,7 @@ std::set<std::string> WordsForSuccess(const Survey& survey, const std::string& c
   const bool has_text =
       survey.Has([](auto& word, auto&) { return !word.empty() && !ParseDecimal(word); });
   const bool is_steady = survey.answer_words.size() == 1 || survey.words.size() <= kFew;
-  const bool is_named = NamesStatuses(column) || Matches("*code|http*", column);
+  const bool is_named = IsNamedLikeStatus(column);
   if (survey.words.empty() || (!is_named && !survey.IsFlag() &&
                                (!is_steady || (!has_text && survey.answers < kFew) ||
                                 (survey.is_answer && survey.answers > 0))))
@@ -174,6 +193,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
   const RecordedHistory::Guesses& guesses = file.guesses;
   const bool is_sum = file.model == ModelKind::kCounter || file.model == ModelKind::kAccumulator;
   const bool lacks_keys = !guesses.has_keys && !passes;
+  const bool may_lack_key_part = guesses.has_keys && !passes;
   const bool has_failures = IsTable(file) && guesses.has_status;
   const bool has_status = has_failures || (IsTable(file) && HasColumnFor(kStatus, text, options));
   std::vector<ColumnRole> roles;
@@ -185,7 +205,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
     if (!guesses.has_keys && IsOneOf(Words::kKeyName, column)) roles.push_back({column, kKey});
     // Events have a type, so only a telling name casts doubt on it.
     const bool may_hold_statuses = IsTable(file) || NamesStatuses(column);
-    const bool keeps_values = lacks_keys || !guesses.has_answers;
+    const bool keeps_values = !passes || !guesses.has_answers;
     if (!keeps_values && !may_hold_statuses) continue;
     // Most columns are ruled out by the start of a long file.
     if (!keeps_values && text.size() > kSample &&
@@ -199,13 +219,22 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       best_share = std::max(best_share, share);
       if (share > 0) continue;
     }
-    if (lacks_keys && survey.HoldsKeys()) roles.push_back({column, kKey, true});
+    if (lacks_keys && survey.HoldsKeys(9)) roles.push_back({column, kKey, true});
+    if (may_lack_key_part && survey.words.size() > 1 &&
+        (IsOneOf(Words::kKeyName, column.substr(column.rfind('.') + 1)) ||
+         Matches("*namespace*|*tenant*|*collection*|*database*|db|ns", column) ||
+         (!NamesServers(column) && survey.HoldsKeys(10))))
+      roles.push_back({column, kKey});
     if (IsTable(file) && survey.MayHoldSwaps() && !NamesColumn(options, kSwapped)) {
       const bool is_only_of_swaps =
           !survey.Has([](auto& word, auto& use) { return !word.empty() && use.swaps < use.count; });
       roles.push_back({column, kSwapped, is_only_of_swaps});
       if (is_only_of_swaps) continue;
     }
+    if (!survey.HasWordsOfStatuses() &&
+        (NamesServers(column) ||
+         (passes && survey.answer_words.size() > 1 && !IsNamedLikeStatus(column))))
+      continue;
     std::set<std::string> ok = WordsForSuccess(survey, column);
     if (has_failures && !ok.empty() && survey.words.contains("")) ok.insert("");
     if (!may_hold_statuses || ok.empty() || ok.size() == survey.words.size()) continue;

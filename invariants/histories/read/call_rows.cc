@@ -96,23 +96,35 @@ Datum AsSteps(Datum steps) {
 absl::Status ReadCallRows(absl::FunctionRef<absl::Status(RowVisitor)> rows,
                           const ReadOptions& options, PassedOver& passed_over,
                           absl::FunctionRef<absl::Status(RecordedCall&)> take) {
+  const auto renamed_rows = [&](RowVisitor visit) {
+    return rows([&](CallFields& fields, std::uint32_t line) {
+      const Datum*& function = fields[CallField::kFunction];
+      const std::string* name =
+          options.operations.empty() ? nullptr : RenamedOperation(CellText(function), options);
+      if (name == nullptr) return visit(fields, line);
+      const Datum renamed = Datum::Text(*name);
+      function = &renamed;
+      return visit(fields, line);
+    });
+  };
   OutputColumn outputs;
-  JoinEvents(rows, [&](const CallFields& fields, std::uint32_t, std::uint32_t) {
+  JoinEvents(renamed_rows, [&](const CallFields& fields, std::uint32_t, std::uint32_t) {
     return outputs.Examine(fields, options) ? absl::OkStatus() : absl::CancelledError();
   }).IgnoreError();  // the next pass reports it
-  return JoinEvents(rows, [&](CallFields& fields, std::uint32_t call_line, std::uint32_t end_line) {
-    RecordedCall call;
-    call.invocation.line = call_line;
-    call.end.line = end_line;
-    outputs.Apply(fields);
-    Datum txn, steps;
-    if (OrNil(fields[CallField::kFunction]).is_list() && fields[CallField::kInput] == nullptr) {
-      fields[CallField::kInput] = &(steps = AsSteps(*fields[CallField::kFunction]));
-      fields[CallField::kFunction] = &(txn = Datum::Text("txn"));
-    }
-    auto status = ReadCall(fields, options, call, passed_over);
-    return status.ok() ? take(call) : status;
-  });
+  return JoinEvents(
+      renamed_rows, [&](CallFields& fields, std::uint32_t call_line, std::uint32_t end_line) {
+        RecordedCall call;
+        call.invocation.line = call_line;
+        call.end.line = end_line;
+        outputs.Apply(fields);
+        Datum txn, steps;
+        if (OrNil(fields[CallField::kFunction]).is_list() && fields[CallField::kInput] == nullptr) {
+          fields[CallField::kInput] = &(steps = AsSteps(*fields[CallField::kFunction]));
+          fields[CallField::kFunction] = &(txn = Datum::Text("txn"));
+        }
+        auto status = ReadCall(fields, options, call, passed_over);
+        return status.ok() ? take(call) : status;
+      });
 }
 
 }  // namespace stampede

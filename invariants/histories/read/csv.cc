@@ -157,14 +157,16 @@ Columns FindColumns(TextScanner& scanner, const ReadOptions& options, std::uint6
 }
 
 // Rejects two columns with the same meaning, and call and return times in different units.
-absl::Status CheckColumns(const Columns& columns) {
+absl::Status CheckColumns(const Columns& columns, const ReadOptions& options) {
   std::string_view units[2];
   for (std::size_t i = 0; i < columns.fields.size(); ++i) {
     const auto field = columns.fields[i];
     if (!field.has_value()) continue;
     const auto same = std::find(columns.fields.begin(), columns.fields.end(), field);
     const auto other = static_cast<std::size_t>(same - columns.fields.begin());
-    if (other != i && field != CallField::kClient && field != CallField::kDetail) {
+    const bool may_repeat = field == CallField::kClient || field == CallField::kDetail ||
+                            (field == CallField::kKey && NamesColumn(options, ColumnMeaning::kKey));
+    if (other != i && !may_repeat) {
       return absl::InvalidArgumentError(
           "the columns '" + columns.titles[other] + "' and '" + columns.titles[i] +
           "' mean the same: take one out, or give --column NAME=skip");
@@ -429,7 +431,8 @@ absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSi
     if (!columns.has_operations() && !columns.Has(*CallFieldOf(meaning)))
       return NoColumnFor(what, meaning, columns.unknown());
   }
-  if (auto status = CheckColumns(columns); !status.ok()) return InLine(scanner.line() - 1, status);
+  if (auto status = CheckColumns(columns, options); !status.ok())
+    return InLine(scanner.line() - 1, status);
   RecordedCalls calls;
   TableValues table(options);
   const auto rows = [&](RowVisitor visit) { return ForEachRow(scanner, columns, visit); };
@@ -445,6 +448,7 @@ absl::Status ReadCsv(std::string_view text, const ReadOptions& options, RecordSi
   }
   if (auto status = table.status(); !status.ok()) return status;
   return calls.Give(
+      options,
       [&](Record& record) {
         table.Convert(record);
         return sink(record);

@@ -183,6 +183,11 @@ void HistoryBuilder::AnswerAll(std::string_view thread, std::vector<ValueId> val
   Add(event);
 }
 
+void HistoryBuilder::AddAnswer(std::uint32_t operation, ValueId value) {
+  left_out_[operation] = false;
+  several_[operation].push_back(value);
+}
+
 void HistoryBuilder::AnswerAsRead(std::string_view thread, ValueId seen) {
   const std::uint32_t number = Close(thread);
   NoteFailure(number);

@@ -95,6 +95,8 @@ class HistoryBuilder {
   void AnswerAsRead(std::string_view thread, ValueId seen);
   // Turns the operation into concurrent operations, one answered with each of `values`.
   void AnswerAll(std::string_view thread, std::vector<ValueId> values);
+  // One more for an operation that AnswerAll has ended.
+  void AddAnswer(std::uint32_t operation, ValueId value);
   // Ends the operation as a transaction. `steps` include the values that its reads returned.
   void AnswerTransaction(std::string_view thread, std::vector<linearizability::TxnStep> steps);
   // Ends the operation without an answer: it may take effect at any later time, or never.

@@ -1,10 +1,12 @@
 #include "stampede/histories/read/line_order.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <utility>
 
 #include "stampede/core/enum_names.h"
+#include "stampede/histories/read/ties.h"
 
 namespace stampede {
 namespace {
@@ -137,8 +139,8 @@ std::vector<std::string> LineOrder::Notes() const {
   return notes;
 }
 
-absl::Status LineOrder::Sort(const PackedRecords& records,
-                             std::vector<PlacedRecord>& places) const {
+absl::Status LineOrder::Sort(const PackedRecords& records, std::optional<std::uint32_t> tie_order,
+                             std::vector<PlacedRecord>& places, PassedOver& counts) const {
   // Ties keep their line order.
   const auto sort_by = [&places](const auto& compare) {
     std::sort(places.begin(), places.end(), [&](const PlacedRecord& a, const PlacedRecord& b) {
@@ -152,10 +154,20 @@ absl::Status LineOrder::Sort(const PackedRecords& records,
   }
   sort_by([](const auto& a, const auto& b) { return a.time <=> b.time; });
   if (auto status = NumberCalls(records, places); !status.ok()) return status;
-  sort_by([](const auto& a, const auto& b) {
-    const auto order = a.time <=> b.time;
-    return order != 0 ? order : b.invokes <=> a.invokes;
-  });
+  std::vector<TimedEvent> events;
+  events.reserve(places.size());
+  Record record;
+  for (const PlacedRecord& place : places) {
+    records.Read(place.record, record);
+    const auto key = static_cast<std::uint32_t>(std::hash<std::string>()(record.key));
+    events.push_back(
+        {place.time, place.record, place.call, place.process + 1, key, !place.invokes});
+  }
+  SortByTime(events, tie_order, counts);
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const TimedEvent& event = events[i];
+    places[i] = {event.record, event.client - 1, event.call, !event.ends, 0, event.time};
+  }
   return absl::OkStatus();
 }
 

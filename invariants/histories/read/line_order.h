@@ -52,8 +52,9 @@ class LineOrder {
   // Notes for the user about an index or time that disagrees with order(), or was ignored.
   std::vector<std::string> Notes() const;
 
-  // Sorts `places` by order(). At equal times invocations come first, so the operations overlap.
-  absl::Status Sort(const PackedRecords& records, std::vector<PlacedRecord>& places) const;
+  // Sorts `places` by order(). See ties.h for equal times.
+  absl::Status Sort(const PackedRecords& records, std::optional<std::uint32_t> tie_order,
+                    std::vector<PlacedRecord>& places, PassedOver& counts) const;
 
  private:
   // Statistics of one sort field, `index` or `time`.

@@ -102,6 +102,8 @@ class ObjectInterpreter final : public RecordInterpreter {
     for (const auto& [event, line] : drains_) {
       if (builder_.IsOpen(event)) return InLine(line, UnknownDrain());
     }
+    for (const auto& [key, operation] : last_drains_)
+      builder_.AddAnswer(operation, ValueTable::kNil);
     if (auto status = CheckOddAnswers(); !status.ok()) return status;
     if (!repeats_.empty() && !tells_sums_) ForgetRepeatedAmounts();
     if (reads_no_sum_) notes_.emplace_back("a read of null counts as a sum of 0");
@@ -129,7 +131,11 @@ class ObjectInterpreter final : public RecordInterpreter {
     }
     is_drain_ = SameWord(name, kDrain);
     const auto function = is_drain_ ? Function::kDequeue : ParseFunction(name);
-    if (!function.has_value()) return Expected("one of " + FunctionsOf(model()), name, "/f: ");
+    if (!function.has_value()) {
+      const absl::Status unknown = Expected("one of " + FunctionsOf(model()), name, "/f: ");
+      return {unknown.code(), std::string(unknown.message()) + "; if it is one of them, give " +
+                                  Advice("--operation", name, "NAME")};
+    }
     if (!linearizability::Supports(model(), *function)) {
       if (*function == Function::kTxn && model() == ModelKind::kList) return NoListTransactions();
       return absl::InvalidArgumentError("a history of the model " + std::string(EnumName(model())) +
@@ -456,6 +462,7 @@ class ObjectInterpreter final : public RecordInterpreter {
   }
 
   // A drain empties the queue. Each value becomes its own dequeue, which spans the whole drain.
+  // The last drain has also found the queue empty. An earlier one may have left values to it.
   absl::Status Drain(const Part& part) {
     if (part.value == nullptr || !part.value->is_list()) {
       return Expected("a list, what was drained",
@@ -465,6 +472,8 @@ class ObjectInterpreter final : public RecordInterpreter {
     for (const Datum& item : part.value->items) {
       if (auto status = Value(item, "/value: ", values.emplace_back()); !status.ok()) return status;
     }
+    const Event& invocation = *builder_.OpenOf(part.thread);
+    last_drains_[invocation.key] = invocation.operation;
     builder_.AnswerAll(part.thread, std::move(values));
     return absl::OkStatus();
   }
@@ -596,6 +605,7 @@ class ObjectInterpreter final : public RecordInterpreter {
   bool versioned_ = false;  // values are [VERSION VALUE], as in Jepsen's test of etcd
   std::vector<std::pair<std::string, Function>> functions_;  // Choose's cache
   std::map<std::uint32_t, std::uint32_t> drains_;            // lines of invocations, by event
+  std::map<std::uint32_t, std::uint32_t> last_drains_;       // operations, by key
   // Operations on locks whose answer does not name the holder, by event.
   std::map<std::uint32_t, Asked> asked_;
   std::map<std::string, ValueId, std::less<>> holders_;  // the lock holder's name, by process

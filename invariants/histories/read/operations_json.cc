@@ -136,7 +136,8 @@ class FieldFinder {
         status = Walk(value, path + ".", is_io ? field : std::nullopt, fields, passed_over);
       } else if (!field.has_value()) {
         Count("key " + path.substr(0, 64), passed_over);
-      } else if (fields[*field] == nullptr) {
+      } else if (fields[*field] == nullptr ||
+                 (field == CallField::kKey && NamesColumn(options_, ColumnMeaning::kKey))) {
         fields.Set(*field, name, value);
       } else if (field != CallField::kClient) {
         status = absl::InvalidArgumentError("'" + path.substr(0, 64) +
@@ -456,7 +457,7 @@ absl::Status ReadOperations(std::string_view text, const ReadOptions& options, R
                                        [&](RecordedCall& call) { return calls.Add(call); });
   if (!status.ok()) return status;
   etcd.LeaveOutLeased(calls, passed_over);
-  return calls.Give(sink, passed_over);
+  return calls.Give(options, sink, passed_over);
 }
 
 }  // namespace stampede

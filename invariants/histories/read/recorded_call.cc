@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/history_builder.h"
@@ -320,8 +322,39 @@ std::vector<std::string> SkippedColumns(const PassedOver& passed_over, const Rea
   return names;
 }
 
+std::string JoinKey(const std::map<std::string, std::string>& parts) {
+  std::string key = parts.begin()->second;
+  for (auto part = std::next(parts.begin()); part != parts.end(); ++part)
+    key += "/" + absl::StrReplaceAll(part->second, {{"%", "%25"}, {"/", "%2F"}});
+  return key;
+}
+
+const std::string* RenamedOperation(std::string_view name, const ReadOptions& options) {
+  for (const auto& [old, renamed] : options.operations) {
+    if (SameWord(old, name)) return &renamed;
+  }
+  return nullptr;
+}
+
+void CallFields::Set(CallField field, std::string_view column, const Datum& value) {
+  if (field == CallField::kDetail)
+    return details.push_back(std::string(column) + ":" + NameOf(value));
+  if (field == CallField::kKey && (*this)[field] != nullptr) {
+    if (key_parts.empty()) key_parts.emplace(name(field), CellText((*this)[field]));
+    key_parts[std::string(column)] += CellText(&value);
+    joined_key = std::make_shared<Datum>(Datum::Text(JoinKey(key_parts)));
+    (*this)[field] = joined_key.get();
+    return;
+  }
+  (*this)[field] = &value;
+  names[static_cast<std::size_t>(field)] = column;
+}
+
 absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
   PassedOver none;
+  std::map<std::string, std::string> key_parts;
+  if (record.has_key && MeaningOf("key", options) == ColumnMeaning::kKey)
+    key_parts["key"] = record.key;
   for (auto& [name, value] : record.others) {
     const auto meaning = MeaningOf(name, options);
     if (meaning == ColumnMeaning::kStatus && SameWord(record.type, "ok")) {
@@ -340,9 +373,16 @@ absl::Status ApplyMeanings(const ReadOptions& options, Record& record) {
                               : meaning == ColumnMeaning::kError            ? kErrorField
                                                                             : kOtherField;
     if (field == kOtherField) continue;
+    if (field == kKeyField && !value.is_nil()) key_parts[name] = NameOf(value);
     if (auto status = SetField(field, name, value, record, none); !status.ok()) return status;
   }
   record.others.clear();
+  if (!key_parts.empty()) {
+    record.has_key = true;
+    record.key = JoinKey(key_parts);
+  }
+  if (const std::string* renamed = RenamedOperation(record.function, options))
+    record.function = *renamed;
   return absl::OkStatus();
 }
 
@@ -483,10 +523,14 @@ absl::Status RecordedCalls::Add(RecordedCall& call) {
     ++statuses_[reads ? 1 : 0][static_cast<std::size_t>(call.status)];
   }
   call.invocation.call = call.end.call = static_cast<std::uint32_t>(++count_);
+  const auto next = static_cast<std::uint32_t>(clients_.size());
+  const std::uint32_t client = clients_.try_emplace(call.invocation.process, next).first->second;
+  const auto key = static_cast<std::uint32_t>(std::hash<std::string>()(call.invocation.key));
   for (const Record* record : {&call.invocation, &call.end}) {
     const bool ends = record == &call.end;
     if (ends && record->type.empty()) continue;
-    order_.push_back({record->time, static_cast<std::uint32_t>(records_.size()), ends});
+    order_.push_back({record->time, static_cast<std::uint32_t>(records_.size()), record->call,
+                      client, key, ends});
     records_.Add(*record);
   }
   return absl::OkStatus();
@@ -494,10 +538,10 @@ absl::Status RecordedCalls::Add(RecordedCall& call) {
 
 std::size_t RecordedCalls::RemoveIf(absl::FunctionRef<bool(const Record& invocation)> is_out) {
   const std::size_t before = count_;
-  std::vector<TimedRecord> kept;
+  std::vector<TimedEvent> kept;
   Record record;
   bool out = false;
-  for (const TimedRecord& timed : order_) {
+  for (const TimedEvent& timed : order_) {
     if (!timed.ends) {  // the end of an operation follows its invocation
       records_.Read(timed.record, record);
       out = is_out(record);
@@ -509,16 +553,14 @@ std::size_t RecordedCalls::RemoveIf(absl::FunctionRef<bool(const Record& invocat
   return before - count_;
 }
 
-absl::Status RecordedCalls::Give(RecordSink sink, PassedOver& passed_over) {
+absl::Status RecordedCalls::Give(const ReadOptions& options, RecordSink sink,
+                                 PassedOver& passed_over) {
   for (const auto& [other, ok, empty] : statuses_) {
     if (ok > 0 && empty > 0) passed_over[std::string(kEmptyStatuses)] += empty;
   }
-  std::sort(order_.begin(), order_.end(), [](const TimedRecord& a, const TimedRecord& b) {
-    if (const auto order = a.time <=> b.time; order != 0) return order < 0;
-    return a.ends != b.ends ? b.ends : a.record < b.record;
-  });
+  SortByTime(order_, options.tie_order, passed_over);
   Record record;
-  for (const TimedRecord& timed : order_) {
+  for (const TimedEvent& timed : order_) {
     records_.Read(timed.record, record);
     if (auto status = sink(record); !status.ok()) return InLine(record.line, status);
   }

@@ -6,6 +6,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +19,7 @@
 #include "stampede/histories/datum.h"
 #include "stampede/histories/history_reader.h"
 #include "stampede/histories/read/record.h"
+#include "stampede/histories/read/ties.h"
 
 namespace stampede {
 
@@ -70,6 +73,11 @@ std::string_view UnitOf(std::string_view name);
 // name. A `time` of the column may be a date or count from 1970.
 std::int64_t NanosOf(std::string_view name, std::string_view given, const RecordTime& time = {});
 
+// The key that several columns form. `parts` has their cells by their names.
+std::string JoinKey(const std::map<std::string, std::string>& parts);
+// The name that the user has given the operation, or null.
+const std::string* RenamedOperation(std::string_view name, const ReadOptions& options);
+
 class OutputColumn;
 
 // The fields of one operation. A missing field is null.
@@ -78,13 +86,10 @@ struct CallFields {
   std::array<std::string_view, kCallFields> names{};  // of the columns
   const OutputColumn* outputs = nullptr;              // what the file's first operations have shown
   std::vector<std::string> details = {};              // COLUMN:WORD for each kDetail
+  std::map<std::string, std::string> key_parts = {};  // only if there are several
+  std::shared_ptr<const Datum> joined_key = {};
 
-  void Set(CallField field, std::string_view column, const Datum& value) {
-    if (field == CallField::kDetail)
-      return details.push_back(std::string(column) + ":" + NameOf(value));
-    (*this)[field] = &value;
-    names[static_cast<std::size_t>(field)] = column;
-  }
+  void Set(CallField field, std::string_view column, const Datum& value);
   std::string_view name(CallField field) const { return names[static_cast<std::size_t>(field)]; }
   const Datum*& operator[](CallField field) { return at[static_cast<std::size_t>(field)]; }
   const Datum* operator[](CallField field) const { return at[static_cast<std::size_t>(field)]; }
@@ -160,18 +165,13 @@ class RecordedCalls {
   absl::Status Add(RecordedCall& call);
   // Removes the operations for which `is_out` returns true. Returns their number.
   std::size_t RemoveIf(absl::FunctionRef<bool(const Record& invocation)> is_out);
-  // Passes all records to `sink` in time order. At equal times invocations come first, so the
-  // operations overlap.
-  absl::Status Give(RecordSink sink, PassedOver& passed_over);
+  // Passes all records to `sink` in time order.
+  absl::Status Give(const ReadOptions& options, RecordSink sink, PassedOver& passed_over);
 
  private:
-  struct TimedRecord {
-    RecordTime time;
-    std::uint32_t record = 0;  // its number in records_
-    bool ends = false;
-  };
   PackedRecords records_;
-  std::vector<TimedRecord> order_;
+  std::vector<TimedEvent> order_;
+  std::map<std::string, std::uint32_t> clients_ = {{"", 0}};
   TimeKinds kinds_;
   std::size_t count_ = 0;
   // Of other operations and of reads: how many have each RecordedCall::Status.

@@ -100,6 +100,13 @@ absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
                                             OneOf(EnumNames(ColumnMeaning{})));
     if (means.has_value()) read.columns[column.substr(0, equals)] = *means;
   }
+  for (const std::string& operation : options.operations) {
+    const std::size_t equals = operation.rfind('=');
+    const bool is_pair = equals != std::string::npos && equals > 0 && equals + 1 < operation.size();
+    errors.RefuseIf(
+        !is_pair, "--operation: expected OLD=NEW, such as UPDATE=write, found '" + operation + "'");
+    if (is_pair) read.operations[operation.substr(0, equals)] = operation.substr(equals + 1);
+  }
   read.failed_cas = *ParseEnum<FailedCas>(options.failed_cas);
   if (!options.initial.empty()) {
     read.initial = errors.Take(ParseInitialValue(options.initial), "--initial");
@@ -198,7 +205,9 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
       "--column", options->columns,
       "What a column or a JSON path (a.b) means: NAME=op, client, key, value, output, "
       "status, error, detail, call, return, duration, from, to, swapped, event, time, id or skip. "
-      "The three times may have a unit, as in duration_ms");
+      "The three times may have a unit, as in duration_ms. Several columns may form the key");
+  command.Add("--operation", options->operations,
+              "What an unknown operation is: OLD=NEW, such as UPDATE=write");
   command.AddFlag(
       "--merge", options->merge,
       "Check all files as one history, such as the logs of several clients with one clock");

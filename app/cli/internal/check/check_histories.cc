@@ -358,10 +358,10 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
   }
   read.assumed.emplace();
   Checked checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
-  internal::Inquiry inquiry =
-      internal::Inquire(text, read, checked.judged, [&](const ReadOptions& other) {
-        return CheckReading(input.name, text, options, other, settings, /*is_trial=*/true).judged;
-      });
+  const auto judge = [&](const ReadOptions& other) {
+    return CheckReading(input.name, text, options, other, settings, /*is_trial=*/true).judged;
+  };
+  internal::Inquiry inquiry = internal::Inquire(text, read, checked.judged, judge);
   if (!inquiry.questions.empty())
     return unreadable(absl::FailedPreconditionError(ShowQuestions(inquiry, read, options.command)));
   if (inquiry.options.has_value()) {
@@ -369,6 +369,17 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
   }
   if (!checked.judged.ok()) return unreadable(checked.judged.status());
+  // Transactions have their own rule for the sessions of clients.
+  if (checked.judged->verdict == Verdict::kOk && !checked.transactions.has_value() &&
+      options.read.order != HistoryOrder::kTime) {
+    const internal::TieReading ties = internal::SettleTies(
+        read, checked.judged->file, settings.level == consistency::Level::kLinearizable, judge);
+    if (!ties.note.empty()) inquiry.notes.push_back(ties.note);
+    read.tie_order = ties.order;
+    if (ties.order.has_value())
+      checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
+    if (!checked.judged.ok()) return unreadable(checked.judged.status());
+  }
   const bool has_parts =
       options.merge && !all->parts.empty() && !checked.judged->file.counts_elements;
   if (has_parts) {

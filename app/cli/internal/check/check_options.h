@@ -34,6 +34,7 @@ struct CheckOptions {
   std::string order;
   std::vector<std::string> outcomes;
   std::vector<std::string> columns;
+  std::vector<std::string> operations;
   std::string consistency = "linearizable";
   std::string timeout;
   std::string convert;

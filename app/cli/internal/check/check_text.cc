@@ -204,6 +204,7 @@ std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& g
                           const std::string& command) {
   std::string text = "no verdict yet, because the file can be read in several ways.\n";
   for (const std::string& question : inquiry.questions) text += question + "\n";
+  if (inquiry.answers.empty()) return text.substr(0, text.size() - 1);
   text +=
       "Only you know your client. Run the reading that is true of it, and correct any flag that is "
       "not:";

@@ -1,0 +1,151 @@
+"""`stampede check` does not let a guess decide a verdict in silence."""
+
+import json
+import random
+import re
+
+import pytest
+from test_check_logs import follow, readings
+
+from conftest import count, stampede
+
+
+def calls_of_a_store(draw, stale):
+    """Clients make one call at a time. A read returns the value before the last by that chance."""
+    calls = []
+    for client in range(draw.randint(1, 4)):
+        now = draw.randrange(300)
+        for _ in range(draw.randint(3, 12)):
+            end = now + draw.randint(2, 400)
+            op, key = draw.choice(["put", "get"]), draw.choice("ab")
+            calls.append({"client": client, "op": op, "key": key, "start": now, "end": end})
+            now = end + draw.randint(1, 400)
+        # Events that all have one time would count as ordered by their lines.
+        calls.append({"client": client, "op": "get", "key": "z", "start": 10**5, "end": 10**6})
+    values = {"a": [None], "b": [None], "z": [None]}
+    for number, call in enumerate(sorted(calls, key=lambda c: draw.uniform(c["start"], c["end"]))):
+        old = values[call["key"]]
+        if call["op"] == "put":
+            old.append(number)
+        call["value"] = old[-2 if call["op"] == "get" and old[1:] and draw.random() < stale else -1]
+    return sorted(calls, key=lambda call: call["start"])
+
+
+def write_log(file, calls, unit):
+    rows = [call | {name: call[name] // unit for name in ("start", "end")} for call in calls]
+    if file.suffix == ".json":
+        return file.write_text("\n".join(map(json.dumps, rows)))
+    if file.suffix == ".csv":
+        lines = [rows[0], *(row.values() for row in rows)]
+        return file.write_text("\n".join(",".join(map(str, line)) for line in lines))
+    events = [  # one client after the other, so the file must be sorted
+        {"process": row["client"], "type": kind, "f": row["op"], "key": row["key"]}
+        | {"value": row["value"] if kind == "ok" or row["op"] == "put" else None, "time": row[time]}
+        for row in sorted(rows, key=lambda row: row["client"])
+        for kind, time in [("invoke", "start"), ("ok", "end")]
+    ]
+    return file.write_text("\n".join(map(json.dumps, events)))
+
+
+@pytest.mark.parametrize("suffix", [".csv", ".json", ".jsonl"])
+def test_coarse_times_neither_hide_a_violation_in_silence_nor_invent_one(tmp_path, suffix):
+    draw, logs = random.Random(1), count(150, 3000)
+    for number in range(logs):
+        calls = calls_of_a_store(draw, stale=number % 2 * 0.3)
+        write_log(tmp_path / f"{number}-fine{suffix}", calls, 1)
+        write_log(tmp_path / f"{number}-coarse{suffix}", calls, draw.choice([100, 1000, 5000]))
+    said = stampede("check", tmp_path, "--output=json")[1]
+    results = {
+        re.search(r"\d+-\w+(?=\.\w+$)", one["file"])[0]: one
+        for one in map(json.loads, re.findall(r"^{.*", said, re.M))
+    }
+    kept = warned = 0
+    for number in range(logs):
+        fine, coarse = results[f"{number}-fine"], results[f"{number}-coarse"]
+        if number % 2 == 0:
+            assert fine["verdict"] == coarse["verdict"] == "ok", coarse
+        elif fine["verdict"] == "violation" and coarse["verdict"] == "violation":
+            kept += "depends on a tie" in str(coarse)
+        elif fine["verdict"] == "violation":
+            assert "decide this verdict" in str(coarse), coarse
+            warned += 1
+    assert kept > 3 and warned > 3
+
+
+def test_a_client_with_several_open_calls_keeps_its_ties(tmp_path):
+    file = tmp_path / "log.csv"
+    rows = "client,op,value,start,end\n1,write,1,1,2\n1,write,2,5,5\n1,read,1,5,5\n"
+    file.write_text(rows)
+    assert stampede("check", file)[0] == 1 and stampede("check", file, "--order=time")[0] == 0
+    file.write_text(rows + "1,read,2,6,9\n1,read,2,7,8\n")
+    code, said = stampede("check", file)
+    assert code == 0 and "ties decide" in said
+
+
+@pytest.mark.parametrize("model", ["queue", "unordered-queue"])
+@pytest.mark.parametrize(
+    ("drains", "code"), [(["1 2"], 0), (["1", "2"], 0), (["1 2", ""], 0), (["1"], 1), ([""], 1)]
+)
+def test_the_last_drain_leaves_nothing(tmp_path, model, drains, code):
+    calls = [("enqueue", 1, "ok"), ("enqueue", 2, "ok"), ("enqueue", 3, "info")]
+    calls += [("drain", f"[{values}]", "ok") for values in drains]
+    (tmp_path / "h.edn").write_text(
+        "\n".join(
+            f"{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}"
+            for process, (f, answer, end) in enumerate(calls)
+            for kind, value in [("invoke", "nil" if f == "drain" else answer), (end, answer)]
+        )
+    )
+    assert stampede("check", tmp_path / "h.edn", "--model", model)[0] == code
+
+
+@pytest.mark.parametrize("column", ["bucket", "space"])
+@pytest.mark.parametrize("form", ["csv", "flat", "nested", "events"])
+def test_several_columns_form_a_key(tmp_path, form, column):
+    def log(last):
+        calls = [("put", "a", "b/c", 1), ("put", "a/b", "c", 2), ("put", "x", "c", 3)]
+        calls += [("get", "a", "b/c", 1), ("get", "a/b", "c", 2), ("get", "x", "c", last)]
+        lines = [f"op,{column},key,value,call,return"] * (form == "csv")
+        for number, (op, bucket, key, value) in enumerate(calls):
+            names, times = (
+                {column: bucket, "key": key},
+                {"call": 2 * number, "return": 2 * number + 1},
+            )
+            event = {"process": 0, "f": op, "value": value} | names
+            lines += {
+                "csv": [f"{op},{bucket},{key},{value},{2 * number},{2 * number + 1}"],
+                "flat": [{"op": op, "value": value} | names | times],
+                "nested": [
+                    {"input": {"op": op, "value": value} | names, "output": {"value": value}}
+                    | times
+                ],
+                "events": [event | {"type": "invoke"}, event | {"type": "ok"}],
+            }[form]
+        (tmp_path / "log").write_text("\n".join(lines if form == "csv" else map(json.dumps, lines)))
+        return tmp_path / "log"
+
+    code, said = stampede("check", log(3))
+    assert code == 2 and "is a part of the key" in said, said
+    skips, joins = readings(said)
+    assert (stampede(*skips)[0], stampede(*joins)[0]) == (1, 0)
+    log(2)
+    assert stampede(*joins)[0] == 1
+
+
+@pytest.mark.parametrize("column", ["server", "node_id", "via"])
+def test_a_column_of_servers_raises_no_question(tmp_path, column):
+    rows = [f"client,op,value,start,end,status,{column}"]
+    for i in range(1, 100, 2):
+        rows.append(f"1,write,{i},{10 * i},{10 * i + 5},ok,db{1 + i // 80}")
+        rows.append(f"2,read,{i},{10 * i + 10},{10 * i + 15},ok,db{3 + i % 4 // 2}")
+    (tmp_path / "log.csv").write_text("\n".join(rows))
+    assert stampede("check", tmp_path / "log.csv")[0] == 0
+
+
+@pytest.mark.parametrize("header", ["client,op,value,start,end", "client,op,value,t0,t1"])
+def test_an_unknown_operation_is_renamed_before_any_command_is_suggested(tmp_path, header):
+    file = tmp_path / "log.csv"
+    file.write_text(header + "\n1,UPDATE,1,1,2\n1,UPDATE,2,3,4\n2,READ,1,5,6\n")
+    code, said = stampede("check", file)
+    assert code == 2 and not readings(said) and "--operation" in said, said
+    assert follow(file, "--operation", "update=write")[0] == 1
