@@ -15,7 +15,7 @@ stampede_library(core PIC
     kv/service.h lies/change_one_field.h log/shared_log.h
     parts/composed.h parts/composed_promises.h parts/composed_step.h parts/composed_types.h parts/defects_with_parts.h
     parts/forward.h parts/part.h parts/part_names.h
-    settings/setting_info.h
+    reports/guarantees.h settings/setting_info.h
     wire/bytes.h wire/frame.h wire/older.h wire/record.h wire/schema.h wire/wire.h
   SOURCES
     check.cc connectivity.cc liveness_bound.cc node_id.cc progress.cc run_position.cc show.cc

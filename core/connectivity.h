@@ -24,6 +24,9 @@ class Connectivity {
   // Whether links go on to lose a few of their messages. They still count as working.
   bool loses() const { return loses_; }
 
+  // Whether LedMajority replaces the protocol's progress condition, as in an experiment.
+  bool assumes_led_majority() const { return assumes_led_majority_; }
+
   // The replicas that are neither permanently down nor permanently paused.
   ReplicaSet running() const { return running_; }
   // The replicas that messages of `from` eventually reach.
@@ -45,6 +48,7 @@ class Connectivity {
   void SetRunning(ReplicaSet running) { running_ = running; }
   void SetLasting() { anything_lasts_ = true; }
   void SetLosing() { loses_ = true; }
+  void AssumeLedMajority(bool assumes) { assumes_led_majority_ = assumes; }
   // Records that messages from `from` to `to` are lost.
   void Cut(NodeId from, NodeId to);
   // Records that some messages from `from` to `to` are lost.
@@ -72,6 +76,7 @@ class Connectivity {
   bool anything_lasts_ = false;
   bool whole_ = true;
   bool loses_ = false;
+  bool assumes_led_majority_ = false;
   std::vector<Node> nodes_;  // replicas, then clients
 };
 

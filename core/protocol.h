@@ -39,6 +39,7 @@
 #include "stampede/core/internal/protocol_types.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/core/reports/guarantees.h"
 
 namespace stampede {
 
@@ -208,8 +209,9 @@ inline constexpr bool kHasOperationKinds = internal::kDrawsOperationOfKind<P>;
 //     members are required:
 // using RequestId
 //     Identifies a request: copies of a request have the same id. Compared with ==. An entry that
-//     no client has requested has the id RequestId(). If the id has integer fields `client` and
-//     `request`, the requests of one client must grow from 1, and 0 marks such an entry.
+//     no client has requested has the id RequestId(), if that exists. If the id has integer fields
+//     `client` and `request`, the requests of one client must grow from 1, and 0 marks such an
+//     entry.
 // static std::uint64_t ChainAt(const Replica&, std::uint64_t n)
 //     A hash of entries 1..n, for n from FirstHeld - 1 on.
 // static std::uint64_t FirstHeld(const Replica&)
@@ -261,8 +263,11 @@ inline constexpr bool kHasLog = requires {
 // static ReplicaSummary Summarize(const Context<P>&, const Replica&)
 //     Default: the replica is serving, in term 0.
 // static constexpr bool kConverges
-//     After healing, every member finishes `recovering` and catches up with the `committed` of the
-//     others (docs/node-reports.md). Default: only with a replicated log.
+//     After healing, every member catches up with the `committed` of the others
+//     (docs/node-reports.md). Default: only with a replicated log.
+// static constexpr Guarantees kGuarantees
+//     Turns on stricter checks, as in {Guarantee::kMonotonicTerms} (core/reports/guarantees.h).
+//     Default: none.
 // static constexpr bool kRotatesLeaders
 //     Terms advance even without faults, as in a blockchain. `stability` is then off, and replicas
 //     converge by `committed`, not by their terms and states. Default: false.
@@ -284,7 +289,8 @@ inline constexpr bool kHasLog = requires {
 //     must not remain a member of an earlier epoch after healing. Default: all replicas.
 // static std::uint64_t StateDigest(const Replica&)
 //     Also usable without a log: after healing, the replicas of a group that are up must reach the
-//     same digest. Default: they need not agree.
+//     same digest. With SameStates among the invariants, the digests at one `committed` must agree
+//     after every step. Default: they need not agree.
 // static bool KeepsTerm(const Cluster<P>&)
 //     Whether a replica makes its term durable before other nodes hear of it. Default: no.
 // kHoldsBeyondFaultModel, a range of names

@@ -30,6 +30,13 @@ struct ReplicaSummary {
                   committed, voters, pending_voters, vote)
 };
 
+// The `term` of a Paxos ballot, which keeps the order of ballots: round 3 of node 2 is term 302.
+// REQUIRES: node < kNodesPerRound.
+inline constexpr std::uint64_t kNodesPerRound = 100;
+constexpr std::uint64_t TermOfBallot(std::uint64_t round, std::uint64_t node) {
+  return round * kNodesPerRound + node;
+}
+
 // The faults under which a protocol promises safety and liveness. An adversary may plan them.
 struct FaultBudget {
   int crashes = 0;             // how many replicas may crash permanently

@@ -340,6 +340,15 @@ func (e *Env) ReportRole(term uint64, leading, serving bool) {
 	}
 }
 
+// Ballot is the term of a Paxos ballot, for [Env.ReportRole]: round 3 of node 2 is term 302.
+func Ballot(round uint64, node int) uint64 {
+	const nodesPerRound = 100
+	if node < 0 || node >= nodesPerRound {
+		panic("stampede: the node of a ballot must be from 0 to 99")
+	}
+	return round*nodesPerRound + uint64(node)
+}
+
 // NoVote is the candidate of a node that has not voted in its term.
 const NoVote = -1
 

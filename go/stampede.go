@@ -178,11 +178,27 @@ const (
 type Check string
 
 // They read [Env.ReportRole], [Env.Execute], [Env.ReportData] and [Env.ReportRole] again.
+// SameStates compares the data of nodes that have reported the same committed to [Env.ReportLog].
 const (
 	ElectionSafety Check = "election-safety"
 	SameCommands   Check = "same-commands"
 	Convergence    Check = "convergence"
 	DurableTerm    Check = "durable-term"
+	SameStates     Check = "same-states"
+)
+
+// A Guarantee turns on a stricter check. Correct systems exist without each, so none is assumed.
+type Guarantee string
+
+// docs/node-reports.md describes them.
+const (
+	MonotonicTerms         Guarantee = "monotonic-terms"
+	StableVotes            Guarantee = "stable-votes"
+	FinishesRecovery       Guarantee = "finishes-recovery"
+	TermsSpanEpochs        Guarantee = "terms-span-epochs"
+	TermsRestartWithEpochs Guarantee = "terms-restart-with-epochs"
+	LoneRequests           Guarantee = "lone-requests"
+	EveryNodeResponds      Guarantee = "every-node-responds"
 )
 
 // A Promise says who must make progress while faults last.
@@ -271,6 +287,7 @@ type Protocol[N Node] struct {
 	AllServeReads   bool           `json:"all_serve_reads,omitempty"`
 	NotLinearizable bool           `json:"-"` // the same as the promise Eventual
 	Checks          []Check        `json:"checks,omitempty"`
+	Guarantees      []Guarantee    `json:"guarantees,omitempty"`
 	Invariants      []Invariant[N] `json:"invariants,omitempty"`
 	Eventually      []Condition[N] `json:"eventually,omitempty"`
 	Leaders         *Leaders       `json:"leaders,omitempty"`

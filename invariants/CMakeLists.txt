@@ -3,7 +3,7 @@ stampede_library(invariants
     answers.h at_most_once.h client_history.h commit_order_witness.h converged.h decided_log.h durable_max.h
     durable_term.h election_safety.h invariant.h invariant_set.h invariants_of.h key_value_history.h
     key_value_invariants.h liveness.h log_agreement.h monotone_numbers.h outstanding_requests.h service_history.h
-    state_agreement.h timeliness.h
+    same_states.h state_agreement.h timeliness.h
     internal/catch_up.h internal/request_id.h internal/response_text.h
     internal/first_index.h internal/leader_watch.h internal/part_checks.h
     linearizability/history.h linearizability/history_checker.h linearizability/history_of.h

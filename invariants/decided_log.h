@@ -11,6 +11,7 @@
 
 #include "stampede/core/observation.h"
 #include "stampede/core/show.h"
+#include "stampede/invariants/internal/request_id.h"
 
 namespace stampede {
 
@@ -41,7 +42,7 @@ class DecidedLog {
     std::string result;      // the specification's answer
     NodeId by;               // the replica that executed it first
     std::uint64_t step = 0;  // the step in which it did so
-    typename P::RequestId id = {};
+    internal::StoredRequestId<typename P::RequestId> id = {};
   };
 
   void Start(const Cluster<P>& cluster) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -15,18 +16,19 @@
 
 namespace stampede {
 
-// For protocols that make a term durable before they send a message in it. Neither a restart nor a
-// step takes a replica back to a term below one in which it has sent to another. The restarts of
-// replicas that may be wiped are left out. A protocol whose sync tokens grow may instead say when
-// this holds, with static bool KeepsTerm(const Cluster<P>&); its messages to clients then count
-// too.
+// For protocols that make a term durable before they send a message in it. No restart takes a
+// replica back to a term below one in which it has sent to another. With kMonotonicTerms no step
+// does either; without, a proposer may give up its ballot. The restarts of replicas that may be
+// wiped are left out. A protocol whose sync tokens grow may instead say when this holds, with
+// static bool KeepsTerm(const Cluster<P>&); its messages to clients then count too.
 //
 // A message sent with SendNow does not promise an epoch that is still being written. A Raft leader
 // may know that the others' disks have committed a group change before its own disk holds it.
 //
 // A reported vote is sent with the next message to its candidate, or to any replica if it is for
-// the voter itself. From then on it stays for the rest of its term, unless the voter's disk is
-// lost.
+// the voter itself. From then on no restart forgets it, and no other candidate gets it in that
+// term, unless the voter's disk is lost. Libraries clear the vote, or set it to the leader, once
+// they know that leader. Only kStableVotes forbids that.
 template <class P>
 class DurableTerm {
  public:
@@ -44,7 +46,9 @@ class DurableTerm {
     }
     named_.assign(cluster.replicas, {});
     votes_.clear();
-    has_voters_ = false;
+    cleared_.clear();
+    led_.clear();
+    has_epochs_ = false;
   }
   // Stored scenarios expect a falling term under that name.
   void LeaveStepsToMonotoneNumbers() { checks_steps_ = false; }
@@ -53,7 +57,7 @@ class DurableTerm {
     if (!on_) return false;
     const Named& named = named_[seen.node.index()];
     return Named::ConcernsDisk(seen) || named.left() < TermOf(seen) || !votes_.empty() ||
-           SummaryOf(seen).vote.has_value() || (checks_steps_ && TermOf(seen) < named.latest());
+           SummaryOf(seen).vote.has_value() || (ChecksSteps() && TermOf(seen) < named.latest());
   }
 
   static bool Counts(const Observation<P>& seen, const GhostState<P>&) {
@@ -66,8 +70,10 @@ class DurableTerm {
     Named& named = named_[seen.node.index()];
     if (votes_.empty() && SummaryOf(seen).vote.has_value()) {
       for (const Named& one : named_) votes_.push_back(one.template ForValuesOf<Vote>());
+      cleared_.resize(votes_.size());
+      for (const NodeId id : seen.honest()) NoteLeader(id, seen.summary(id));
     }
-    has_voters_ |= !SummaryOf(seen).voters.empty();
+    has_epochs_ |= !kDeclares && SummaryOf(seen).epoch > 0;
     named.Begin(seen);
     const Term now = TermOf(seen);
     if (now < named.latest()) {
@@ -86,6 +92,17 @@ class DurableTerm {
     return votes_.empty() ? std::nullopt : CheckVote(seen);
   }
 
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const {
+    using enum Guarantee;
+    if (!on_) return;
+    if (checks_steps_ || Declares(kMonotonicTerms)) use.Applies(kMonotonicTerms, kGuaranteesOf<P>);
+    if (!votes_.empty()) use.Applies(kStableVotes, kGuaranteesOf<P>);
+    if (has_epochs_ && !Declares(kTermsSpanEpochs) && !Declares(kTermsRestartWithEpochs)) {
+      use.off.Add(kTermsSpanEpochs);
+      use.off.Add(kTermsRestartWithEpochs);
+    }
+  }
+
  private:
   using Term = std::pair<std::uint64_t, std::uint64_t>;  // epoch and term
   static constexpr bool kDeclares = requires(const Cluster<P>& cluster) { P::KeepsTerm(cluster); };
@@ -94,11 +111,17 @@ class DurableTerm {
   using Vote = std::pair<Term, std::optional<NodeId>>;
   using Votes = DurableMax<Vote, /*kCountsSyncs=*/!kDeclares>;
 
+  static bool Declares(Guarantee guarantee) { return kGuaranteesOf<P>.Has(guarantee); }
+  bool ChecksSteps() const { return checks_steps_ && Declares(Guarantee::kMonotonicTerms); }
+  void NoteLeader(NodeId id, const ReplicaSummary& summary) {
+    if (summary.leading) led_.insert({summary.term, id});
+  }
+
   [[gnu::cold]] std::optional<Violation> CheckLowerTerm(const Observation<P>& seen, Named& named) {
     const Term now = TermOf(seen);
     const Term sent = named.latest();
     if (!std::holds_alternative<Boot<P>>(seen.input.event)) {
-      if (!checks_steps_ || now.first != sent.first) return std::nullopt;
+      if (!ChecksSteps() || now.first != sent.first) return std::nullopt;
       return Violated(
           kInfo, seen,
           seen.node.ToString() + " goes back to " + Show(now) + " after it had sent " + Show(sent),
@@ -109,7 +132,9 @@ class DurableTerm {
       return std::nullopt;
     }
     // Raft keeps its term on disk, but not which configuration was committed.
-    if (has_voters_ && now.second >= sent.second) return std::nullopt;
+    const bool keeps_epoch = Declares(Guarantee::kTermsRestartWithEpochs) ||
+                             (kDeclares && SummaryOf(seen).voters.empty());
+    if (!keeps_epoch && now.second >= sent.second) return std::nullopt;
     return Violated(kInfo, seen,
                     seen.node.ToString() + " starts again in " + Show(now) +
                         " after it had named " + Show(sent),
@@ -125,8 +150,15 @@ class DurableTerm {
     votes.Begin(seen);
     const std::optional<NodeId> vote = SummaryOf(seen).vote;
     const auto [term, sent] = votes.latest();
-    if (sent.has_value() && term == TermOf(seen) && vote != sent &&
-        (vote.has_value() || !SummaryOf(seen).recovering)) {
+    NoteLeader(seen.node, SummaryOf(seen));
+    const bool is_strict = Declares(Guarantee::kStableVotes);
+    const bool names_leader =
+        !is_strict && vote.has_value() && led_.contains({SummaryOf(seen).term, *vote});
+    const bool differs = sent.has_value() && term == TermOf(seen) && vote != sent;
+    std::optional<Term>& cleared = cleared_[seen.node.index()];
+    if (differs && !is_strict && !boots && (names_leader || !vote.has_value())) cleared = term;
+    const bool may_lack_it = SummaryOf(seen).recovering || (!is_strict && cleared == term);
+    if (differs && (vote.has_value() ? !names_leader : !may_lack_it)) {
       return Violated(kInfo, seen,
                       seen.node.ToString() + " has sent its vote for " + sent->ToString() + " in " +
                           Show(term) +
@@ -143,7 +175,8 @@ class DurableTerm {
     }
     for (const auto& item : seen.effects.items()) {
       votes.Pass(item);
-      if (&item == last && !seen.crashed) votes.Raise({TermOf(seen), vote}, item.at_once);
+      if (&item == last && !seen.crashed && !names_leader)
+        votes.Raise({TermOf(seen), vote}, item.at_once);
     }
     return std::nullopt;
   }
@@ -157,7 +190,8 @@ class DurableTerm {
     }
   }
   static Term TermOf(const Observation<P>& seen) {
-    return {SummaryOf(seen).epoch, SummaryOf(seen).term};
+    return {Declares(Guarantee::kTermsSpanEpochs) ? 0 : SummaryOf(seen).epoch,
+            SummaryOf(seen).term};
   }
 
   static std::string Show(const Term& term) {
@@ -167,12 +201,15 @@ class DurableTerm {
 
   bool on_ = false;
   bool checks_steps_ = true;
-  bool has_voters_ = false;
-  std::vector<Named> named_;  // by replica
-  std::vector<Votes> votes_;  // likewise; empty until a replica reports a vote
+  bool has_epochs_ = false;
+  std::vector<Named> named_;                  // by replica
+  std::vector<Votes> votes_;                  // likewise; empty until a replica reports a vote
+  std::vector<std::optional<Term>> cleared_;  // likewise: where it last dropped a vote in a step
+  std::set<std::pair<std::uint64_t, NodeId>> led_;  // terms and their leaders, since that report
 
  public:
-  STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, has_voters_, named_, votes_)
+  STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, named_, votes_, cleared_, led_)
+  STAMPEDE_LEFT_OUT(has_epochs_)
 };
 
 }  // namespace stampede

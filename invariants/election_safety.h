@@ -13,7 +13,7 @@
 namespace stampede {
 
 // A term of a group never has two leaders. Two replicas may lead at the same moment, but in
-// different terms.
+// different terms. Terms are compared within an epoch, unless P declares kTermsSpanEpochs.
 template <class P>
 class ElectionSafety {
  public:
@@ -35,7 +35,8 @@ class ElectionSafety {
 
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     if (!seen.summary().leading) return std::nullopt;
-    const auto [epoch, term] = std::pair(seen.summary().epoch, seen.summary().term);
+    const std::uint64_t epoch = Declares(Guarantee::kTermsSpanEpochs) ? 0 : seen.summary().epoch;
+    const std::uint64_t term = seen.summary().term;
     const auto [at, first] = leaders_.try_emplace(
         {std::uint64_t{NumberOfGroup(seen, seen.node)} << kEpochBits | epoch, term}, seen.node);
     const NodeId* leader = &at->second;
@@ -45,6 +46,18 @@ class ElectionSafety {
                         (epoch == 0 ? "" : " of epoch " + std::to_string(epoch)) +
                         ", which was led by " + leader->ToString(),
                     {}, {"two-leaders", {seen.node, *leader}});
+  }
+
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const {
+    if (Declares(Guarantee::kTermsSpanEpochs)) return use.checked.Add(Guarantee::kTermsSpanEpochs);
+    if (Declares(Guarantee::kTermsRestartWithEpochs) || leaders_.empty() ||
+        leaders_.begin()->first.first == leaders_.rbegin()->first.first)
+      return;
+    std::map<std::pair<std::uint64_t, std::uint64_t>, NodeId> first;  // by group and term
+    for (const auto& [era, leader] : leaders_) {
+      const std::uint64_t group = kHasLayout<P> ? era.first >> kEpochBits : 0;
+      use.shares_term |= first.try_emplace({group, era.second}, leader).first->second != leader;
+    }
   }
 
   std::string Describe(const GhostState<P>&) const {
@@ -59,6 +72,8 @@ class ElectionSafety {
   }
 
  private:
+  static bool Declares(Guarantee guarantee) { return kGuaranteesOf<P>.Has(guarantee); }
+
   static constexpr int kEpochBits = 60;  // the group's number is above them
 
   std::map<std::pair<std::uint64_t, std::uint64_t>, NodeId> leaders_;  // by epoch and term

@@ -262,6 +262,14 @@ class InvariantSet {
     timeliness_.Count(sink);
   }
 
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const {
+    InAnyPart([&use](const auto& checks) { return checks.AddGuaranteeUse(use), false; });
+    ForEachEnabled(*this, [&]([[maybe_unused]] const auto& invariant) {
+      if constexpr (requires { invariant.AddGuaranteeUse(use); }) invariant.AddGuaranteeUse(use);
+    });
+    liveness_.AddGuaranteeUse(use);
+  }
+
   // The set of the whole protocol checks liveness and assertions for a part, and knows when the
   // bounds on the part's leaders are to be concluded.
   void MakeItOfPart() { is_of_part_ = assertions_off_ = true; }

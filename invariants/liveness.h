@@ -92,11 +92,18 @@ class Liveness {
     if (kHasDuties) count(kDuties, "runs judged to their end", !excuses_);
   }
 
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const {
+    if (compares_committed_ && Demands(kConvergence) &&
+        (has_seen_recovering_ || FinishesRecovery()))
+      use.Applies(Guarantee::kFinishesRecovery, kGuaranteesOf<P>);
+  }
+
   void Start(const LivenessDemand& demand) {
     bound_ = demand.bound;
     progress_demanded_ = demand.progress;
     healed_at_.reset();
     catch_up_ = {};
+    compares_committed_ = has_seen_recovering_ = false;
     settled_ = false;
     halted_ = false;
     at_rest_ = false;
@@ -112,12 +119,15 @@ class Liveness {
     if (at_rest_ && AwaitsQuestions(seen)) at_rest_ = IsAtRest(seen);
     if (seen.node.is_client() ? IsAnswered(seen) : changed && IsCatchingUp(seen))
       GrantTime(seen.now);
-    // A run that heals at once is at rest before its nodes have started, which are its first steps.
-    settled_ = at_rest_ && seen.now >= last_change_ + calm_ &&
-               seen.step >= seen.replicas.size() + seen.clients.size();
+    settled_ = IsSettled(seen);
     // Detect long before the bound that the group has lost too much to make progress.
     if (!settled_ && seen.now > *healed_at_ + patience_) {
-      if (!Demands(Missed(seen)) || PromisesNothing(seen)) settled_ = halted_ = true;
+      if (!Demands(Missed(seen)) || PromisesNothing(seen)) {
+        settled_ = halted_ = true;
+      } else if (catch_up_.Relax()) {
+        at_rest_ = IsAtRest(seen);
+        settled_ = IsSettled(seen);
+      }
     }
     if (settled_ || seen.now <= deadline_) return std::nullopt;
     return Report(seen,
@@ -136,6 +146,7 @@ class Liveness {
     AwaitsQuestions(seen);
     settled_ = at_rest_ = IsAtRest(seen);
     if (!settled_ && (!Demands(Missed(seen)) || PromisesNothing(seen))) settled_ = halted_ = true;
+    if (!settled_ && catch_up_.Relax()) settled_ = at_rest_ = IsAtRest(seen);
     if (settled_) return std::nullopt;
     return Report(seen, ", and no message or timer is pending", "idle");
   }
@@ -216,6 +227,9 @@ class Liveness {
     // commits.
     compares_states_ = kComparesStates && !kRotatesLeaders<P> &&
                        !(kHasLog<P> && BudgetOf<P>(seen.cluster).byzantine > 0);
+    compares_committed_ = kConverges<P> || (kComparesStates && !compares_states_);
+    if constexpr (requires { P::DeclaresConvergence(); })  // external nodes do so at run time
+      compares_committed_ = P::DeclaresConvergence();
     changes_ = 0;
     calm_ = watched_ ? TimeoutOf<P>(seen.cluster) : Duration();
     highest_ = {};
@@ -232,18 +246,29 @@ class Liveness {
     FindReplicas(seen);
   }
 
+  static bool FinishesRecovery() { return kGuaranteesOf<P>.Has(Guarantee::kFinishesRecovery); }
+
+  // A run that heals at once is at rest before its nodes have started, which are its first steps.
+  bool IsSettled(const Observation<P>& seen) const {
+    return at_rest_ && seen.now >= last_change_ + calm_ &&
+           seen.step >= seen.replicas.size() + seen.clients.size();
+  }
   bool IsAtRest(const Observation<P>& seen) {
     if (!seen.clients_done) catch_up_.Restart();
     if (excuses_ || !seen.clients_done) return seen.clients_done;
-    if constexpr (requires { P::UpdateCatchUp(seen, core_, catch_up_); }) {
-      P::UpdateCatchUp(seen, core_, catch_up_);  // external nodes declare it at run time
-    } else if (kConverges<P> || (kComparesStates && !compares_states_)) {
-      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_, /*compares_committed=*/true);
+    if (compares_committed_)
+      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_, FinishesRecovery());
+    if constexpr (kHasDigest && !kHasLog<P> && !kHasParts<P>) {
+      if (catch_up_.is_relaxed()) {
+        catch_up_.CompareStates(seen.cluster.layout(), seen.summaries, core_,
+                                [&](NodeId id) { return P::StateDigest(seen.replica(id)); });
+      }
     }
     return HasConverged(seen) && !FindDuty(seen).has_value();
   }
   bool HasConverged(const Observation<P>& seen) const {
-    return catch_up_.is_done() && (!compares_states_ || Converged(seen, core_));
+    return catch_up_.is_done() &&
+           (!compares_states_ || catch_up_.states_match() || Converged(seen, core_));
   }
 
   // When all else is first at rest, notes what the sessions of replicas have under way. That must
@@ -302,6 +327,7 @@ class Liveness {
   void FindReplicas(const Observation<P>& seen) {
     up_ = seen.up;
     recovering_ = Recovering(seen.summaries, seen.up);
+    has_seen_recovering_ |= !recovering_.empty();
     core_ = ProgressingReplicas<P>(
         seen.cluster, NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up),
         recovering_, *seen.connectivity, seen.summaries);
@@ -452,6 +478,8 @@ class Liveness {
   bool compares_ = false;  // some group has two replicas in core_
   bool excuses_ = false;   // the replicas need not converge
   bool compares_states_ = false;
+  bool compares_committed_ = false;
+  bool has_seen_recovering_ = false;
   internal::CatchUp catch_up_;
 
   bool watched_ = false;

@@ -13,6 +13,7 @@
 #include "stampede/core/hash.h"
 #include "stampede/core/observation.h"
 #include "stampede/invariants/internal/first_index.h"
+#include "stampede/invariants/internal/request_id.h"
 
 namespace stampede {
 
@@ -60,17 +61,17 @@ class OutstandingRequests {
     if (invoke == nullptr) return nullptr;
     auto free = std::find_if(requests.begin(), requests.end(),
                              [](const Request& request) { return request.done; });
-    if (free == requests.end()) {
-      free = requests.emplace(requests.end());
-    } else if (free->position == 0 && !free->reads_only) {
+    Request made = {invoke->number,
+                    RequestOf<P>(seen.client(), invoke->number),
+                    latest_answered,
+                    0,
+                    P::ReadsOnly(invoke->operation),
+                    false};
+    if (free == requests.end()) return &requests.emplace_back(std::move(made));
+    if (free->position == 0 && !free->reads_only) {
       KeepGivenUp({seen.node.index(), *free}, latest_answered);
     }
-    *free = {invoke->number,
-             RequestOf<P>(seen.client(), invoke->number),
-             latest_answered,
-             0,
-             P::ReadsOnly(invoke->operation),
-             false};
+    *free = std::move(made);
     return &*free;
   }
 
@@ -92,13 +93,14 @@ class OutstandingRequests {
   // The same for a row of the decided log. A field `node` says which client to try first.
   template <class Row>
   Request* Undecided(const Row& row) {
+    const typename P::RequestId& id = internal::IdIn<typename P::RequestId>(row.id);
     if constexpr (requires { requires std::integral<decltype(row.logged.node)>; }) {
       const auto client = static_cast<std::size_t>(row.logged.node);
-      if (Request* request = client < clients_.size() ? Undecided(client, row.id) : nullptr)
+      if (Request* request = client < clients_.size() ? Undecided(client, id) : nullptr)
         return request;
     }
     for (std::size_t client = 0; client < clients_.size(); ++client) {
-      if (Request* request = Undecided(client, row.id)) return request;
+      if (Request* request = Undecided(client, id)) return request;
     }
     return nullptr;
   }

@@ -330,7 +330,9 @@ struct Scenario {
   std::optional<Flexible> flexible = {};
   std::optional<SavedFinding> finding = {};
   int version = 2;  // of the format, whose rules and defaults apply. Version 1 is read as 2
-  ByzantineOptions byzantine = {};  // `replicas` includes its twins, unlike in the file
+  ByzantineOptions byzantine = {};        // `replicas` includes its twins, unlike in the file
+  std::optional<bool> stops_midway = {};  // see ChecksEnding()
+  bool assumes_led_majority = false;      // see RunSettings
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 
@@ -342,6 +344,10 @@ namespace stampede {
 // ends with `settle`, expects a violation and has no `finding`, so that an old one keeps its
 // outcome.
 ExamOptions ExamOf(const scenario::Scenario& scenario);
+
+// Whether the run goes on after the last step, until it has shown what came of the steps. Unless
+// the file says, that begins with version 3.
+bool ChecksEnding(const scenario::Scenario& scenario);
 
 // The name of the scenario's protocol, or an error if `text` is not a scenario.
 absl::StatusOr<std::string> ScenarioProtocol(std::string_view text);

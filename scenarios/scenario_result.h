@@ -46,8 +46,16 @@ struct ScenarioResult {
   // hit nothing, and leaves out optional steps.
   std::vector<IneffectiveStep> ineffective = {};
   std::string stuck_place = {};  // ShowPlaceOfStep() of `stuck_at`; empty: not known
+  // What was still open after the last step, such as "c0 had no response"; empty if nothing was.
+  std::string open_at_end = {};
+  bool ran_on = false;  // because of that: see ChecksEnding()
+  // Like `ineffective`: the lies that a link has carried, and the replicas whose instances have
+  // each sent a message that the other has not.
+  std::vector<MessageLie> carried_lies = {};
+  ReplicaSet equivocators = {};
   STAMPEDE_FIELDS(ScenarioResult, run, stuck, stuck_at, idle, not_reached, checked, remarks,
-                  stuck_line, applied, ineffective, stuck_place)
+                  stuck_line, applied, ineffective, stuck_place, open_at_end, ran_on, carried_lies,
+                  equivocators)
 };
 
 // A sentence that says how the result differs from the expectation; empty if they agree.

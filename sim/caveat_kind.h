@@ -82,6 +82,14 @@ enum class CaveatKind : std::uint8_t {
   kOldFailure,
   kOnlyOldFailures,
   kOtherVersion,
+  // Of reports and guarantees, and noted by runs.
+  kRecoveringLimitsFaults,
+  kVotersLimitFaults,
+  kNonVoters,
+  kSharedTerm,
+  kLoneRequest,
+  kUndeclared,
+  kUncheckedGuarantee,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -97,7 +105,8 @@ constexpr auto EnumNames(CaveatKind) {
                "failure-after-missing-call", "host-limit", "open-action-pair", "guessed-spin",
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
                "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
-               "other-version");
+               "other-version", "recovering-limits-faults", "voters-limit-faults", "non-voters",
+               "shared-term", "lone-request", "undeclared", "unchecked-guarantee");
 }
 
 }  // namespace stampede::internal

@@ -58,6 +58,7 @@ class RunControl {
   virtual bool IsWaiting(std::uint16_t client) const = 0;
   // Whether the client waits, or has been given an operation that it has yet to invoke.
   virtual bool HasWork(std::uint16_t client) const = 0;
+  virtual bool HasGivenUp(std::uint16_t /*client*/) const { return false; }  // its latest operation
   // How many messages of this type `from` has sent to `to`, whatever became of them.
   virtual std::uint32_t CountSent(NodeId from, NodeId to, std::size_t type) const = 0;
   virtual NodeId latest_node() const = 0;  // that took the latest step

@@ -107,10 +107,14 @@ struct RunSettings {
   bool insist_on_key = false;      // what a client asks again also has the key that it gave up
   ExamOptions exam;
   ByzantineOptions byzantine = {};
+  // A scripted client that has given up its last operation before healing asks again, too.
+  bool insists_on_last = false;
+  bool assumes_led_majority = false;  // see Connectivity. No file has it
+  STAMPEDE_LEFT_OUT(assumes_led_majority)
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
-                  aims, version, last_version, insist_on_key, exam, byzantine)
+                  aims, version, last_version, insist_on_key, exam, byzantine, insists_on_last)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

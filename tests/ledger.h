@@ -50,7 +50,9 @@ struct Ledger {
   enum class Mark : std::uint8_t { kAdded };
   friend constexpr auto EnumNames(Mark) { return Names("added"); }
 
-  struct RequestId {
+  struct RequestId {  // it need not have a default constructor
+    RequestId(std::uint64_t its_client, std::uint64_t number)
+        : client(its_client), request(number) {}
     std::uint64_t client = 0;
     std::uint64_t request = 0;
     STAMPEDE_FIELDS(RequestId, client, request)

@@ -19,6 +19,8 @@
 //   static constexpr bool kConverges = true, kKeepsTerm = true
 //                                    turn on `convergence` and `durable-term`, which judge the
 //                                    Summary (docs/node-reports.md)
+//   static constexpr bool kSameStates = true, and std::uint64_t StateDigest() const
+//                                    turn on `same-states`: equal `committed` means equal digests
 //   State()                          returns a struct with a field list, which reports, scenarios
 //                                    and your own invariants see as replica.state
 //   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
@@ -38,7 +40,8 @@
 //   static std::string ShowMessage(std::string_view type, std::string_view bytes)
 //                                    the text of a message in findings, such as "term 3, index 7".
 //                                    Without it, or for "", JSON is shown by its fields
-//   kName, kNetwork, kVersions       as in core/protocol.h
+//   kName, kNetwork, kVersions, kGuarantees
+//                                    as in core/protocol.h
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one
 // position (Env::Execute); the clients' history is linearizable, or keeps kWorkload's promise; and
@@ -85,6 +88,7 @@
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/invariants/invariants_of.h"
 #include "stampede/invariants/linearizability/linearizability.h"
+#include "stampede/invariants/same_states.h"
 
 namespace stampede {
 
@@ -114,6 +118,8 @@ struct Hosted : hosted::internal::ClientsOf<
   static constexpr bool kRotatesLeaders = stampede::kRotatesLeaders<Node>;
   static constexpr bool kConverges = stampede::kConverges<Node>;
   static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
+  static constexpr bool kSameStates = requires { requires Node::kSameStates; };
+  static constexpr Guarantees kGuarantees = kGuaranteesOf<Node>;
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
   static constexpr std::size_t kMessageCount = kMessageNames.size();
   static constexpr auto kTimerNames = hosted::internal::TimerNames<Node>();
@@ -164,14 +170,18 @@ struct Hosted : hosted::internal::ClientsOf<
     std::vector<hosted::Execution> executed;  // commands executed in the latest step
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess> process;
-    FileFaults file_faults;  // faults of the current step
-    ReplicaSummary latest;   // also during a blocking sync, if kKeepsTerm
+    FileFaults file_faults;               // faults of the current step
+    ReplicaSummary latest;                // also during a blocking sync, if kKeepsTerm
+    std::optional<std::uint64_t> digest;  // if kSameStates
     STAMPEDE_FIELDS(Replica, summary, executed, state)
-    STAMPEDE_LEFT_OUT(process, file_faults, latest)
+    STAMPEDE_LEFT_OUT(process, file_faults, latest, digest)
   };
 
   static const ReplicaSummary& LatestSummary(const Replica& replica) {
     return P::kKeepsTerm ? replica.latest : replica.summary;
+  }
+  static std::optional<std::uint64_t> ReportedDigest(const Replica& replica) {
+    return replica.digest;
   }
   static void End(Replica& replica) { replica.process.reset(); }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
@@ -388,6 +398,7 @@ struct Hosted : hosted::internal::ClientsOf<
       self.summary.serving = true;
     }
     if constexpr (requires { node.State(); }) self.state = node.State();
+    if constexpr (P::kSameStates) self.digest = node.StateDigest();
   }
 };
 
@@ -406,6 +417,8 @@ struct InvariantsOf<P> {
   static auto Choose() {
     if constexpr (P::kKeepsTerm && sizeof...(More) == 0) {
       return Choose<DurableTerm<P>>();
+    } else if constexpr (P::kSameStates && !(std::is_same_v<More, SameStates<P>> || ...)) {
+      return Choose<More..., SameStates<P>>();
     } else if constexpr (harness::ChoosesWorkload<typename P::HostedNode>) {
       return std::type_identity<
           harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>>();

@@ -232,6 +232,7 @@ template <class P>
 ReplicaSet CanProgress(const Cluster<P>& cluster, ReplicaSet members,
                        const Connectivity& connectivity,
                        std::span<const ReplicaSummary> summaries = {}) {
+  if (connectivity.assumes_led_majority()) return LedMajority(members, connectivity, summaries);
   if constexpr (requires { P::CanProgress(cluster, members, connectivity, summaries); }) {
     return P::CanProgress(cluster, members, connectivity, summaries);
   } else if constexpr (requires { P::CanProgress(cluster, members, connectivity); }) {

@@ -206,6 +206,7 @@ func main() {
 	if *changesMembers {
 		protocol.Marks = append(protocol.Marks, "the voters change")
 		protocol.Checks = append(protocol.Checks, stampede.DurableTerm)
+		protocol.Guarantees = []stampede.Guarantee{stampede.MonotonicTerms, stampede.StableVotes}
 		protocol.Defects = append(protocol.Defects,
 			stampede.Defect{Name: "removed-leader-stays", What: "a leader that has been removed keeps running"})
 	}

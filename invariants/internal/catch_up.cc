@@ -3,14 +3,23 @@
 #include <algorithm>
 
 namespace stampede::internal {
+namespace {
+
+std::uint64_t HighestCommitted(std::span<const ReplicaSummary> summaries, ReplicaSet replicas) {
+  std::uint64_t highest = 0;
+  for (const NodeId id : replicas) highest = std::max(highest, summaries[id.index()].committed);
+  return highest;
+}
+
+}  // namespace
 
 void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
-                     ReplicaSet among, bool compares_committed) {
+                     ReplicaSet among, bool must_finish_recovery) {
   laggard_.reset();
+  const bool awaits_recovery = must_finish_recovery || !is_relaxed_;
   for (const ReplicaGroup group : layout) {
     const ReplicaSet replicas = among & group.members();
-    std::uint64_t highest = 0;
-    for (const NodeId id : replicas) highest = std::max(highest, summaries[id.index()].committed);
+    const std::uint64_t highest = HighestCommitted(summaries, replicas);
     if (!has_targets_) targets_[group.number] = highest;
     has_commits_ |= highest > 0;
     for (const NodeId id : replicas) {
@@ -18,19 +27,41 @@ void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary
       // A new voter that has heard nothing does not know that it is a member.
       if (!own.member && own.voters.empty()) continue;
       const bool is_behind = own.committed < highest && own.committed <= targets_[group.number];
-      // A Raft replica that has lost its disk follows the log, but never votes again.
-      const bool follows_log = own.serving && own.committed > 0 && !is_behind;
-      if ((is_behind && compares_committed) || (own.recovering && !follows_log)) laggard_ = id;
+      if (!is_behind && !(own.recovering && awaits_recovery)) continue;
+      laggard_ = id;
+      is_laggard_behind_ = is_behind;
     }
   }
   has_targets_ = true;
 }
 
+void CatchUp::CompareStates(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
+                            ReplicaSet among, absl::FunctionRef<std::uint64_t(NodeId)> digest_of) {
+  states_match_ = true;
+  for (const ReplicaGroup group : layout) {
+    const ReplicaSet replicas = among & group.members();
+    const std::uint64_t highest = HighestCommitted(summaries, replicas);
+    if (!has_state_targets_) state_targets_[group.number] = highest;
+    for (const NodeId id : replicas) {
+      if (summaries[id.index()].committed == highest)
+        digests_[{group.number, highest}] = digest_of(id);
+    }
+    for (const NodeId id : replicas) {
+      const std::uint64_t committed = summaries[id.index()].committed;
+      const auto known = digests_.find({group.number, committed});
+      // Only a group that goes on committing can have a replica beyond the target and yet behind.
+      states_match_ &= (committed == highest || committed > state_targets_[group.number]) &&
+                       (known == digests_.end() || known->second == digest_of(id));
+    }
+  }
+  has_state_targets_ = true;
+}
+
 std::string CatchUp::Describe(std::span<const ReplicaSummary> summaries) const {
   const NodeId id = laggard_.value_or(NodeId());
-  const ReplicaSummary& own = summaries[id.index()];
-  if (own.recovering) return id.ToString() + " is still recovering";
-  return id.ToString() + " is still behind, with " + std::to_string(own.committed) + " committed";
+  if (!is_laggard_behind_) return id.ToString() + " is still recovering";
+  return id.ToString() + " is still behind, with " +
+         std::to_string(summaries[id.index()].committed) + " committed";
 }
 
 }  // namespace stampede::internal

@@ -293,7 +293,7 @@ class Env:
     def report(
         self,
         *,
-        term: int | None = None,
+        term: int | tuple[int, int] | None = None,
         leading: bool | None = None,
         serving: bool | None = None,
         recovering: bool | None = None,
@@ -310,7 +310,8 @@ class Env:
 
         `state` is only shown. `data` must become the same at all nodes of a group, and is compared
         as a command of `execute` is. For these two, None is a value like any other. None also
-        clears `vote` and `pending_voters`. docs/node-reports.md says what each report is used for.
+        clears `vote` and `pending_voters`. A Paxos ballot is `term=(round, node)`.
+        docs/node-reports.md says what each report is used for.
         """
         given = {
             "do": "report",

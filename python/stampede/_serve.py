@@ -165,7 +165,18 @@ def serve(
     repeats_values: bool = False,
     all_serve_reads: bool = False,
     checks: Sequence[
-        Literal["election-safety", "same-commands", "convergence", "durable-term"]
+        Literal["election-safety", "same-commands", "convergence", "durable-term", "same-states"]
+    ] = (),
+    guarantees: Sequence[
+        Literal[
+            "monotonic-terms",
+            "stable-votes",
+            "finishes-recovery",
+            "terms-span-epochs",
+            "terms-restart-with-epochs",
+            "lone-requests",
+            "every-node-responds",
+        ]
     ] = (),
     invariants: Sequence[Check[N]] = (),
     eventually: Mapping[Check[N], int] | None = None,
@@ -246,6 +257,7 @@ def serve(
     # An older command refuses these keys, so they stand only where they are needed.
     newer = {
         "promise": promise,
+        "guarantees": _names(guarantees),
         "lease": round(lease * 1e6),
         "repeats_values": repeats_values,
         "all_serve_reads": all_serve_reads,

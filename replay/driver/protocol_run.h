@@ -89,6 +89,9 @@ class ProtocolRun : public AnyRun {
   bool HasRoom(std::uint16_t client) const override { return world().HasRoom(client); }
   bool IsWaiting(std::uint16_t client) const override { return world().IsWaiting(client); }
   bool HasWork(std::uint16_t client) const override { return world().workload().HasWork(client); }
+  bool HasGivenUp(std::uint16_t client) const override {
+    return world().workload().HasGivenUp(client);
+  }
   std::uint32_t CountSent(NodeId from, NodeId to, std::size_t type) const override {
     return world().network().CountSent(from, to, type);
   }

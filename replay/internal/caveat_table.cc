@@ -127,7 +127,8 @@ constexpr CaveatRow kCaveatRows[] = {
      "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},
     {CaveatKind::kSilentNode, "silent node", kNothingFound,
      "These nodes ignored their last requests in a run, and may have been stuck while other nodes "
-     "responded: $0. --availability total makes that a violation.", "", FromNotes::kWithRun},
+     "responded: $0. The guarantee every-node-responds makes that a violation, and for Maelstrom's "
+     "programs --availability total.", "", FromNotes::kWithRun},
     {CaveatKind::kUnreadAssertion, kRealWorld, kNothingFound,
      "Programs reported lines that are not valid JSON assertions, so these were not checked: $0.",
      "some assertions could not be read", FromNotes::kNeverMet},
@@ -197,6 +198,30 @@ constexpr CaveatRow kCaveatRows[] = {
      "with --no-faults or --disable."},
     {CaveatKind::kOtherVersion, "baseline of another version", kNothingFound,
      "No failure is excused: $0.", "the baseline could not be compared"},
+    {CaveatKind::kRecoveringLimitsFaults, "recovering limits faults", kNothingFound,
+     "In $2, a crash or a permanent fault was skipped because nodes report `recovering`, so too many "
+     "would have needed their peers. A restart of a majority was not tested there. A node that needs "
+     "only its own disk should report that it is not `serving` instead.", "", FromNotes::kListed},
+    {CaveatKind::kVotersLimitFaults, "voters limit faults", kNothingFound,
+     "In $2, a crash or a permanent fault was skipped because it would have left no majority of the "
+     "reported `voters`.", "", FromNotes::kListed},
+    {CaveatKind::kNonVoters, "non-voters", kNothingFound,
+     "In $2, running nodes did not have to converge because they were not among the `voters`.", "",
+     FromNotes::kListed},
+    {CaveatKind::kSharedTerm, "shared term", kNothingFound,
+     "In $2, two nodes led the same term in different epochs. If terms never start over, as in Raft, "
+     "that is a bug: declare the guarantee terms-span-epochs. Otherwise declare "
+     "terms-restart-with-epochs.", "two nodes led one term in different epochs", FromNotes::kWithRun},
+    {CaveatKind::kLoneRequest, "lone request", kNothingFound,
+     "In a healed and quiet cluster, these nodes did not reply to a lone request before its client "
+     "timed out, although they replied to others: $0. The guarantee lone-requests makes the client "
+     "wait, and silence a violation.", "a lone request got no reply", FromNotes::kWithRun},
+    {CaveatKind::kUndeclared, "undeclared", kNothingFound,
+     "Stricter checks that are off until you declare their guarantees "
+     "(docs/node-reports.md#guarantees): $0."},
+    {CaveatKind::kUncheckedGuarantee, "unchecked guarantee", kNothingFound,
+     "These guarantees were never checked; docs/node-reports.md#guarantees says what each needs: $0.",
+     "a guarantee was never checked"},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

@@ -21,12 +21,13 @@ std::uint64_t BitsOfVariant(std::uint64_t variant) {
 
 class FlatWriter final : public ValueWriter {
  public:
-  static FlatFields Of(const Liar::Message& message) {
+  static FlatFields Of(std::string_view type, absl::FunctionRef<void(ValueWriter&)> write) {
     FlatWriter writer;
-    writer.type_ = message.type;
-    message.write(writer);
+    writer.type_ = type;
+    write(writer);
     return std::move(writer.fields_);
   }
+  static FlatFields Of(const Liar::Message& message) { return Of(message.type, message.write); }
 
   void Null() override { Add("null"); }
   void Bool(bool value) override { Add(Show(value)); }
@@ -87,6 +88,10 @@ FlatFields ChangedFields(FlatFields now, const FlatFields& before) {
 }
 
 }  // namespace
+
+FlatFields FlatFieldsOf(std::string_view type, absl::FunctionRef<void(ValueWriter&)> write) {
+  return FlatWriter::Of(type, write);
+}
 
 Liar::Liar() = default;
 Liar::Liar(const Liar&) = default;

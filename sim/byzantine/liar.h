@@ -19,6 +19,9 @@
 
 namespace stampede::internal {
 
+// The fields of the message of this type that `write` writes.
+FlatFields FlatFieldsOf(std::string_view type, absl::FunctionRef<void(ValueWriter&)> write);
+
 class Liar {
  public:
   Liar();

@@ -50,6 +50,9 @@ class AnyChecks {
   virtual bool Demands(std::string_view /*name*/) const { return false; }
   virtual Agreement AgreementIn(const AnyWorld&) { return {}; }
 
+  virtual Guarantees guarantees() const { return {}; }
+  virtual void AddGuaranteeUse(internal::GuaranteeUse&) const {}
+
   // For hunts. See ClientHistory::SetBrief().
   virtual void SetBriefHistory(bool brief) = 0;
   virtual bool missed_history() const = 0;

@@ -2,6 +2,9 @@
 
 #include <vector>
 
+#include "stampede/core/progress.h"
+#include "stampede/sim/caveat_kind.h"
+
 namespace stampede {
 
 AnyNodes::AnyNodes(const ProtocolFacts& facts) : facts_(&facts) {}
@@ -16,6 +19,21 @@ void AnyNodes::StartWith(const NodeSlots& slots, const RunSettings& settings, Ru
   liar_ = internal::Liar();
   restarted_.Clear();
   summaries_.assign(slots_.replicas, {});
+  recovering_forbade_fault_ = voters_forbade_fault_ = false;
+}
+
+bool AnyNodes::AllowsFault(const ReplicaLosses& losses) const {
+  if (WithinFaultModel(losses)) return true;
+  const ReplicaLosses plain{losses.crashed, losses.unavailable};
+  if (!WithinFaultModel(plain, {.byzantine = faulty_ - twins_, .twins = twins_})) return false;
+  const bool keeps_voters = internal::KeepsVoterMajorities(layout_, summaries(), plain);
+  (keeps_voters ? recovering_forbade_fault_ : voters_forbade_fault_) = true;
+  return false;
+}
+
+void AnyNodes::NoteForbiddenFaults(internal::RunNotes& notes) const {
+  if (recovering_forbade_fault_) notes.Note(internal::CaveatKind::kRecoveringLimitsFaults);
+  if (voters_forbade_fault_) notes.Note(internal::CaveatKind::kVotersLimitFaults);
 }
 
 void AnyNodes::GrowEffectRoom() {

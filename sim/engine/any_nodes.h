@@ -20,6 +20,7 @@
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/engine/turn.h"
 #include "stampede/sim/observer.h"
+#include "stampede/sim/run_notes.h"
 #include "stampede/sim/run_options.h"
 
 namespace stampede {
@@ -110,6 +111,9 @@ class AnyNodes {
   }
   virtual bool WithinFaultModel(const ReplicaLosses& losses,
                                 const internal::Reports& reports) const = 0;
+  // The same, for an adversary that wants to inject a fault. Remembers if only a report forbids it.
+  bool AllowsFault(const ReplicaLosses& losses) const;
+  void NoteForbiddenFaults(internal::RunNotes& notes) const;
   virtual int Rots() const = 0;  // of its FaultBudget
   // Whether the replica may restart with an empty disk, and not with its own.
   virtual bool IsOnlyWiped(NodeId replica) const = 0;
@@ -151,6 +155,10 @@ class AnyNodes {
   ReplicaSet twins_;
   internal::Liar liar_;
   AnyCoverageCounter coverage_;
+
+ private:
+  mutable bool recovering_forbade_fault_ = false;
+  mutable bool voters_forbade_fault_ = false;
 };
 
 }  // namespace stampede

@@ -20,6 +20,7 @@ void AnyWorkload::Start(const RunSettings& settings, std::uint16_t clients,
   insists_ = settings.insist;
   insists_alike_ = settings.insist_alike;
   insists_on_key_ = settings.insist_on_key;
+  insists_on_last_ = settings.insists_on_last;
   bursts_ = 0;
   most_outstanding_ = scripted() ? facts.most_outstanding : options_.outstanding;
   finished_ = false;
@@ -118,7 +119,7 @@ Time AnyWorkload::NextArrival(std::uint16_t client, std::uint64_t draw) {
 
 OperationNumber AnyWorkload::Begin(std::uint16_t client, Time now) {
   Progress& progress = clients_[client];
-  progress.thinking = false;
+  progress.thinking = progress.has_given_up = false;
   const OperationNumber number = NextNumber(client);
   const std::uint64_t index = ++progress.invoked;
   progress.outstanding.push_back(
@@ -139,6 +140,7 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
   Progress& progress = clients_[client];
   ++progress.returned;
   const auto ended = std::ranges::find(progress.outstanding, number, &Outstanding::number);
+  progress.has_given_up = given_up;
   if (given_up) [[unlikely]] {
     progress.given_up_in_a_row += finished_ ? 1 : 0;
     if (insists_ && finished_ && ended != progress.outstanding.end() && ended->is_last) {
@@ -153,6 +155,18 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
   if (ended == progress.outstanding.end()) return;
   if (keeps_latencies_ && !given_up) latencies_.push_back(now - ended->invoked_at);
   progress.outstanding.erase(ended);
+}
+
+void AnyWorkload::Finish() {
+  finished_ = true;
+  for (Progress& client : clients_) {
+    if (!scripted()) {
+      client.limit = client.invoked + 1;
+    } else if (insists_on_last_ && client.has_given_up && client.returned == client.limit) {
+      ++client.limit;
+      client.script.push_back(std::size_t{client.script.back()});
+    }
+  }
 }
 
 int AnyWorkload::CountCommonWords(const std::string& one, const std::string& other) {

@@ -100,6 +100,10 @@ class AnyWorkload {
     return IsWaiting(client) ||
            (!progress.gone && progress.invoked < Given(progress) && scripted());
   }
+  // Whether the client has given up its latest operation.
+  bool HasGivenUp(std::uint16_t client) const {
+    return clients_[client].has_given_up && !clients_[client].gone;
+  }
   // How many operations all clients have invoked, and how many were answered.
   std::uint64_t operations() const { return operations_; }
   std::uint64_t answers() const { return answers_; }
@@ -110,11 +114,7 @@ class AnyWorkload {
 
   // From now on every client does one operation more, after the one it may be waiting for. Scripted
   // clients do the rest of their scripts.
-  void Finish() {
-    finished_ = true;
-    if (scripted()) return;
-    for (Progress& client : clients_) client.limit = client.invoked + 1;
-  }
+  void Finish();
   // After Finish(): whether every client that is not gone or excused has done its last operation.
   // A script counts as far as it has been enqueued.
   bool AllDone() const {
@@ -182,6 +182,7 @@ class AnyWorkload {
     bool gone = false;
     bool excused = false;
     bool reads = false;
+    bool has_given_up = false;
     std::uint64_t burst_until = 0;  // the index of the last operation of its latest burst
     std::uint64_t question = 0;     // the index of its latest operation for the exam
     std::uint64_t arrived = 0;      // operations that have arrived, in an open loop
@@ -208,6 +209,7 @@ class AnyWorkload {
   bool insists_ = true;
   bool insists_alike_ = true;
   bool insists_on_key_ = false;
+  bool insists_on_last_ = false;
   bool finished_ = false;
   bool goes_on_ = false;
   int bursts_ = 0;  // after faults

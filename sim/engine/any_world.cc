@@ -417,7 +417,9 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
 [[gnu::always_inline]] inline bool AnyWorld::ExpireTimer(const Scheduled& event) {
   Node& node = states_[timers_.at(event.index()).slot];
   if (!timers_.IsDue(event, node.takes_steps(), queue_)) return false;
-  if (PutOffWhilePaused(event, node.slot)) {
+  const bool is_held = held_timers_ == node.slot;
+  if (is_held) paused_events_.push_back(event);
+  if (is_held || PutOffWhilePaused(event, node.slot)) {
     timers_.KeepQueued(event.index(), event.at());
     return false;
   }

@@ -98,6 +98,9 @@ class AnyWorld : public internal::WorldView {
     parts_.workload->Ask(client, at, attempts);
     ScheduleInvoke(client);
   }
+  // For the exam. The client's timers do not fire until they are released, so it sends no retry.
+  void HoldTimersOf(std::uint16_t client) { held_timers_ = slots_.SlotOf(NodeId::Client(client)); }
+  void ReleaseTimers();
   void SetExam(const internal::ExamStage& stage) { exam_ = stage; }
   internal::ExamStage exam() const override { return exam_; }
   std::uint64_t LatestCopy() const override { return latest_copy_; }
@@ -333,6 +336,7 @@ class AnyWorld : public internal::WorldView {
   std::uint64_t healed_after_ = 0;
   std::uint64_t latest_copy_ = 0;
   internal::ExamStage exam_;
+  std::optional<std::size_t> held_timers_;  // the slot of their client
 
   // The latest step.
   std::size_t latest_slot_ = 0;

@@ -10,6 +10,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
+#include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/waits.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -220,6 +221,8 @@ void CheckedRun::Examine(bool is_quiet) {
 // Called when no event is left.
 void CheckedRun::HealOrEnd() {
   if (!world_->healed()) return world_->Heal();
+  if (auto violation = exam_.CheckSilence(*world_)) return Violate(*std::move(violation));
+  if (exam_.is_under_way() && AdvanceBefore(AnyWorld::kForever)) return;  // a timer was released
   const bool was_settled = settled();
   AnyChecks::Quiet quiet = checks_->CheckQuiet(*world_);
   if (quiet.violation.has_value()) return Violate(*std::move(quiet.violation));
@@ -312,6 +315,30 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
   violation.details.insert(violation.details.begin(), lines.begin(), lines.end());
 }
 
+// What the nodes' reports and guarantees, or the lack of one, have taken from the run.
+void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) const {
+  using internal::CaveatKind;
+  const AnyNodes& nodes = world_->nodes();
+  nodes.NoteForbiddenFaults(notes);
+  const ReplicaSet running = world_->up() - nodes.faulty();
+  if (is_complete && world_->healed() &&
+      !internal::NewestVoters(nodes.summaries(), running).empty() &&
+      !(running - nodes.NewestMembers(running)).empty())
+    notes.Note(CaveatKind::kNonVoters);
+
+  internal::GuaranteeUse use;
+  checks_->AddGuaranteeUse(use);
+  exam_.AddGuaranteeUse(use);
+  if (use.shares_term) notes.Note(CaveatKind::kSharedTerm);
+  for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
+    const auto one = static_cast<Guarantee>(i);
+    if (use.off.Has(one)) notes.Note(CaveatKind::kUndeclared, EnumName(one));
+    // That one mostly says what not to check.
+    if (checks_->guarantees().Has(one) && one != Guarantee::kTermsRestartWithEpochs)
+      notes.Note(CaveatKind::kUncheckedGuarantee, EnumName(one), use.checked.Has(one));
+  }
+}
+
 RunOutcome CheckedRun::outcome() const {
   RunOutcome outcome = outcome_;
   outcome.steps = world_->steps();
@@ -326,6 +353,8 @@ RunOutcome CheckedRun::outcome() const {
   if (outcome.halted() && world_->healed())
     WhoMustProgress::NoteExcuse(world_->nodes(), world_->up(), world_->connectivity(),
                                 outcome.notes);
+  if (!outcome.violation.has_value())
+    AddNotesOnReports(outcome.ending == Ending::kDone, outcome.notes);
   for (internal::RunNote& note : outcome.notes.all)
     note.run_seed = note.met == 0 ? outcome.seed : 0;
   return outcome;

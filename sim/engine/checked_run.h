@@ -92,6 +92,7 @@ class CheckedRun {
   bool BeginItsExam();
   void Examine(bool is_quiet);
   void HealOrEnd();
+  void AddNotesOnReports(bool is_complete, internal::RunNotes& notes) const;
   void SayWhatWaits(Violation& violation) const;
   void Violate(Violation violation);
   void ViolateNow(std::string_view invariant, std::string summary,

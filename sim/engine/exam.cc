@@ -12,6 +12,8 @@
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
+#include "stampede/sim/exam/lone_requests.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -82,6 +84,11 @@ class Exam::Sitting {
       client_ = ChooseClient(world);
     if (client_.has_value()) question_ = world.nodes().NextQuestion(world.LatestCopy() > 0);
     has_questions_ = question_.is != Question::Is::kNone;
+    // The messages of a binary's client are TCP segments, and not requests.
+    if (has_questions_ && is_calm_ && !StepsAreOpaque(world.nodes().facts().vocabulary)) {
+      // Liveness grants each operation half of its bound.
+      lone_.emplace(*client_, checks.guarantees(), Duration(bound_.microseconds() / 4));
+    }
     has_writes_ =
         question_.owes_writes && checks.Demands(kExamWritesName) && checks.Demands(kConvergence);
     if (has_writes_) {
@@ -105,8 +112,10 @@ class Exam::Sitting {
   }
 
   std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
+    if (auto violation = WatchRequests(world, is_quiet)) return violation;
     if (checks.halted()) {
       is_over_ = true;
+      world.ReleaseTimers();
     } else if (stage_.idles) {
       return Idle(world, checks, is_quiet);
     } else if (question_.is != Question::Is::kNone) {
@@ -117,6 +126,24 @@ class Exam::Sitting {
     return std::nullopt;
   }
   bool is_over() const { return is_over_; }
+  const std::optional<internal::LoneRequests>& lone() const { return lone_; }
+
+  std::optional<Violation> WatchRequests(AnyWorld& world, bool is_quiet) {
+    if (!lone_.has_value() || stage_.idles) return std::nullopt;
+    if (NoteTerms(world, world.up())) lone_->Excuse(world);
+    const auto silence = lone_->Advance(world, is_quiet);
+    if (!silence.has_value()) return std::nullopt;
+    const std::string guarantee(EnumName(silence->guarantee));
+    Violation violation = Violated(
+        world, kProgress,
+        silence->node.ToString() + " has not replied to a request that was sent once, " +
+            (is_quiet ? "and no message or timer is pending" : "although its client waited for it"),
+        kExamAnswersName);
+    violation.details.back() = "if the system is right to do so, do not declare " + guarantee;
+    violation.kind = guarantee;
+    violation.nodes = {silence->node};
+    return violation;
+  }
 
   void Count(internal::JudgedSink sink) const {
     const bool watches = watches_terms_ || watches_digests_;
@@ -276,6 +303,7 @@ class Exam::Sitting {
   Rest agreement_;
 
   std::optional<std::uint16_t> client_;
+  std::optional<internal::LoneRequests> lone_;
   Question question_;
   bool has_questions_ = false;
   bool has_writes_ = false;
@@ -316,11 +344,23 @@ std::optional<Violation> Exam::GoOn(AnyWorld& world, AnyChecks& checks, bool is_
   return violation;
 }
 
+std::optional<Violation> Exam::CheckSilence(AnyWorld& world) {
+  return is_under_way() ? sitting_.front().WatchRequests(world, /*is_quiet=*/true) : std::nullopt;
+}
+
+void Exam::AddGuaranteeUse(internal::GuaranteeUse& use) const {
+  if (sitting_.empty()) return;
+  if (const auto& lone = sitting_.front().lone()) lone->AddGuaranteeUse(use);
+}
+
 void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
                     internal::RunNotes& notes) const {
   if (!was_demanded_) return;
   notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
   if (world.connectivity().anything_lasts()) return;
+  for (const Sitting& sitting : sitting_) {
+    if (const auto& lone = sitting.lone()) lone->AddNotes(world, notes);
+  }
   const ReplicaSet members = world.nodes().NewestMembers(world.up()) - world.nodes().faulty();
   const ReplicaSet recovering = Recovering(world.summaries(), members & world.up());
   // A replica may need the others in order to recover, so more losses than that explain a halt.

@@ -1,7 +1,9 @@
 // The exam: what a run must show after it has first recovered. docs/liveness.md describes it.
 //
 //   1. The cluster idles. Its terms must rest, and replicas that agree must go on agreeing.
-//   2. One client asks for each type of operation on each key, until it has all answers.
+//   2. One client asks for each type of operation on each key, until it has all answers. Each of
+//   its
+//      requests is alone in a quiet cluster (sim/exam/lone_requests.h).
 //   3. The cluster recovers once more.
 #ifndef STAMPEDE_SIM_ENGINE_EXAM_H_
 #define STAMPEDE_SIM_ENGINE_EXAM_H_
@@ -11,6 +13,7 @@
 #include <vector>
 
 #include "stampede/core/internal/judged.h"
+#include "stampede/core/reports/guarantees.h"
 #include "stampede/core/violation.h"
 #include "stampede/sim/run_notes.h"
 #include "stampede/sim/run_options.h"
@@ -39,8 +42,12 @@ class Exam {
   void BeforeChecks(const AnyWorld& world, AnyChecks& checks) const;
   std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet);
 
+  // No event is left. Returns a violation if that is because a request has got no reply.
+  std::optional<Violation> CheckSilence(AnyWorld& world);
+
   void Count(internal::JudgedSink sink) const;
-  // Whether it was held, and which replicas have not recovered by the end of the run.
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const;
+  // Whether it was held, which requests got no reply, and which replicas have not recovered.
   void AddNotes(const AnyWorld& world, const AnyChecks& checks, internal::RunNotes& notes) const;
 
  private:

@@ -18,6 +18,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
   const NodeSlots& slots = scene.nodes.slots();
   const FaultState& faults = scene.faults;
   connectivity.Reset(slots.replicas, slots.clients);
+  connectivity.AssumeLedMajority(scene.settings.assumes_led_majority);
   if (faults.IsNone()) return;
   connectivity.SetLasting();
   if (!faults.lossy_links().empty()) connectivity.SetLosing();
@@ -92,7 +93,7 @@ bool WhoMustProgress::IsPromised(const Scene& scene, ReplicaSet returning) {
   const ReplicaSet core =
       Progressing(nodes, nodes.NewestMembers(scene.up), recovering, connectivity);
   return (connectivity.whole() || !core.empty()) &&
-         nodes.WithinFaultModel(LossesBesides(core, replicas, recovering, connectivity));
+         nodes.AllowsFault(LossesBesides(core, replicas, recovering, connectivity));
 }
 
 void WhoMustProgress::NoteExcuse(const AnyNodes& nodes, ReplicaSet up,

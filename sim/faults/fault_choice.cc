@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {
 namespace {
@@ -32,6 +33,18 @@ std::vector<std::string_view> Split(std::string_view text) {
 
 bool Contains(const std::vector<FaultKind>& kinds, FaultKind kind) {
   return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
+}
+
+bool IsInFamily(const internal::FaultRow& row, std::string_view family) {
+  using enum FaultKind;
+  using internal::FaultNeeds;
+  if (family == "lasting") return row.impact == internal::FaultImpact::kPermanent;
+  if (family == "clock")
+    return Contains({kClockDrift, kClockJump, kClockSetBack, kLastingDrift}, row.kind);
+  // Without `kill`, each crash would be a power failure.
+  return family == "disk" && (row.needs == FaultNeeds::kDisk ||
+                              (row.needs == FaultNeeds::kFiles && row.kind != kKill) ||
+                              row.kind == kHungDisk || row.kind == kLastingHungDisk);
 }
 
 }  // namespace
@@ -119,6 +132,12 @@ absl::StatusOr<std::vector<FaultKind>> ParseFaultKinds(std::string_view text) {
   std::vector<FaultKind> kinds;
   if (text == kNone) return kinds;
   for (const std::string_view name : Split(text)) {
+    if (std::ranges::count(kFaultFamilies, name) > 0) {
+      for (const internal::FaultRow& row : internal::kFaultTable) {
+        if (IsInFamily(row, name)) kinds.push_back(row.kind);
+      }
+      continue;
+    }
     const auto kind = ParseFaultKind(name);
     if (!kind.ok()) return kind.status();
     kinds.push_back(*kind);

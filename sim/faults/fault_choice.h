@@ -60,7 +60,11 @@ struct FaultChoice {
 // to more than 1, or if pauses or full disks would stall the run.
 absl::Status Validate(const FaultChoice& choice);
 
-// Parses a list such as "drop,crash", or "none". An error suggests valid names.
+// The names that each stand for several kinds.
+inline constexpr auto kFaultFamilies = Names("lasting", "disk", "clock");
+
+// Parses a list of kinds and families such as "drop,lasting", or "none". An error suggests valid
+// names.
 absl::StatusOr<std::vector<FaultKind>> ParseFaultKinds(std::string_view text);
 std::string ShowFaultKinds(const std::vector<FaultKind>& kinds);
 // The kinds that are not among `kinds`, ascending.

@@ -91,6 +91,11 @@ class ProtocolChecks : public Base {
     return {};
   }
 
+  Guarantees guarantees() const final { return kGuaranteesOf<P>; }
+  void AddGuaranteeUse([[maybe_unused]] internal::GuaranteeUse& use) const final {
+    if constexpr (requires { checks_.AddGuaranteeUse(use); }) checks_.AddGuaranteeUse(use);
+  }
+
   void SetBriefHistory([[maybe_unused]] bool brief) final {
     if constexpr (requires { checks_.missed_history(); }) checks_.SetBriefHistory(brief);
   }

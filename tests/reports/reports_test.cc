@@ -1,4 +1,5 @@
 // What nodes report gives the same verdicts in pure steps, hosted classes and external nodes.
+#include <cstdlib>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <memory>
@@ -20,11 +21,27 @@ FaultBudget WithWipes(int replicas) {
   return {.crashes = (replicas - 1) / 2, .restarts = true, .wipes = true};
 }
 
+struct Pure;
+struct HostedNodes;
+
+}  // namespace
+}  // namespace stampede::reporting
+
+// Variables, so that one build runs with and without guarantees.
+template <>
+stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::Pure> = {};
+template <>
+stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::HostedNodes> = {};
+
+namespace stampede::reporting {
+namespace {
+
 struct Pure {
   using Defect = Case;
   struct Ask {
     bool is_recovering = false;
-    STAMPEDE_FIELDS(Ask, is_recovering)
+    std::uint64_t committed = 0;
+    STAMPEDE_FIELDS(Ask, is_recovering, committed)
   };
   struct Answer {
     STAMPEDE_NO_FIELDS(Answer)
@@ -37,15 +54,15 @@ struct Pure {
     STAMPEDE_FIELDS(Durable, vote)
   };
   using Replica = System;
-  using Invariants = InvariantSet<Pure, DurableTerm<Pure>>;
+  using Invariants = InvariantSet<Pure, DurableTerm<Pure>, ElectionSafety<Pure>, SameStates<Pure>>;
   static constexpr bool kConverges = true;
 
   struct Io {
     const Context<Pure>& context;
     Effects<Pure>& out;
-    void AskAll(bool is_recovering) const {
+    void AskAll(const ReplicaSummary& own) const {
       for (const NodeId to : context.all_replicas()) {
-        if (to != context.self) out.Send(to, Ask{is_recovering});
+        if (to != context.self) out.Send(to, Ask{own.recovering, own.committed});
       }
     }
     void AnswerTo(NodeId to) const { out.Send(to, Answer{}); }
@@ -64,13 +81,14 @@ struct Pure {
       self.Start(boot->incarnation > 0, boot->disk.vote, io);
     } else if (const auto* receive = std::get_if<Receive<Pure>>(&input.event)) {
       const auto* ask = std::get_if<Ask>(&receive->message);
-      ask != nullptr ? self.OnAsk(receive->from, ask->is_recovering, io)
+      ask != nullptr ? self.OnAsk(receive->from, ask->is_recovering, ask->committed, io)
                      : self.OnAnswer(receive->from);
     } else if (std::holds_alternative<Expire<Pure>>(input.event)) {
       self.OnTimer(io);
     }
   }
   static ReplicaSummary Summarize(const Context<Pure>&, const System& self) { return self.summary; }
+  static std::uint64_t StateDigest(const System& self) { return self.Digest(); }
   static FaultBudget Budget(const Cluster<Pure>& cluster) { return WithWipes(cluster.replicas); }
 };
 
@@ -80,6 +98,8 @@ class Node {
   static constexpr auto kMessages = Names("Ask", "Answer");
   static constexpr bool kConverges = true;
   static constexpr bool kKeepsTerm = true;
+  static constexpr bool kSameStates = true;
+  static constexpr Guarantees kGuarantees = {Guarantee::kStableVotes};
 
   explicit Node(hosted::Env& env) : env_(env) {
     for (std::size_t i = 0; i < EnumCount<Case>(); ++i) {
@@ -92,18 +112,22 @@ class Node {
   }
   void OnMessage(const hosted::Message& message) {
     const NodeId from = NodeId::Replica(message.from);
-    message.name == "Ask" ? system_.OnAsk(from, !message.bytes.empty(), Io{env_, system_})
-                          : system_.OnAnswer(from);
+    message.name == "Ask"
+        ? system_.OnAsk(from, message.bytes[0] == 'r',
+                        std::stoull(std::string(message.bytes.substr(1))), Io{env_, system_})
+        : system_.OnAnswer(from);
   }
   ReplicaSummary Summary() const { return system_.summary; }
+  std::uint64_t StateDigest() const { return system_.Digest(); }
 
  private:
   struct Io {
     hosted::Env& env;
     System& system;
-    void AskAll(bool is_recovering) const {
+    void AskAll(const ReplicaSummary& own) const {
       for (std::uint16_t to = 0; to < env.nodes(); ++to) {
-        if (to != env.self()) env.Send(to, "Ask", is_recovering ? "recovering" : "");
+        if (to != env.self())
+          env.Send(to, "Ask", (own.recovering ? "r" : "-") + std::to_string(own.committed));
       }
     }
     void AnswerTo(NodeId to) const { env.Send(to.index(), "Answer", ""); }
@@ -127,6 +151,8 @@ struct HostedNodes : Hosted<Node, HostedNodes> {
   }
 };
 
+static_assert(HostedNodes::kGuarantees.Has(Guarantee::kStableVotes));
+
 struct Row {
   std::string name;
   std::string invariant;  // "": the hunt passes
@@ -135,46 +161,33 @@ struct Row {
 
 class ReportsTest : public testing::TestWithParam<std::string> {
  protected:
-  static std::unique_ptr<ProtocolDriver> NewDriver() {
+  static bool IsExternal() { return GetParam() == "external"; }
+
+  static std::unique_ptr<ProtocolDriver> NewDriver(std::initializer_list<Guarantee> guarantees) {
+    kGuaranteesOf<Pure> = kGuaranteesOf<HostedNodes> = guarantees;
     if (GetParam() == "pure") return NewProtocolDriver<Pure>();
     if (GetParam() == "hosted") return NewProtocolDriver<HostedNodes>();
     std::string command = "PYTHONPATH='" + InTree("/python") + "' python3 -B '" +
-                          InTree("/tests/reports/node.py") + "'";
+                          InTree("/tests/reports/node.py") + "' " +
+                          std::to_string(static_cast<int>(variant.shape)) + " " +
+                          std::to_string(variant.reports) + " ";
+    for (const Guarantee one : guarantees) command.append(EnumName(one)).append(",");
+    command += ",";
     for (const std::string_view name : EnumNames(Case{})) {
       if (name != "none") command.append(" ").append(name);
     }
     return external::NewDriver(command).value();
   }
-};
 
-TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
-  const Row rows[] = {
-      {"recovery", "", "because more nodes were recovering or lost"},
-      {"recovery-hangs", "convergence", "is still recovering"},
-      {"disk", ""},
-      {"disk-needs-a-peer", "some node stays up"},
-      {"log", "",
-       GetParam() == "pure" ? "(docs/node-reports.md): election-safety (term, leading)" : ""},
-      {"log-asks-once", "convergence", "is still behind, with 0 committed"},
-      {"voters", ""},
-      {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},
-      {"voters-are-not-reported", "convergence"},
-      {"term", "", GetParam() == "external" ? "No node reported a `vote`" : ""},
-      {"term-falls", "durable-term", "goes back to term 2"},
-      {"vote", ""},
-      {"vote-is-not-saved", "durable-term", "has forgotten it"},
-      {"vote-changes", "durable-term", "now votes for"}};
-  const auto driver = NewDriver();
-  for (const Row& row : rows) {
+  static void Expect(const ProtocolDriver& driver, const Row& row, std::uint64_t passing_runs) {
     SCOPED_TRACE(row.name);
-    HuntOptions options{.runs = GetParam() == "external" && row.invariant.empty() ? 40u : 500u,
-                        .shrink_for = {}};
+    HuntOptions options{.runs = row.invariant.empty() ? passing_runs : 500U, .shrink_for = {}};
     options.choices.defect = row.name;
     options.choices.replicas = {static_cast<std::uint16_t>(row.name.starts_with("voters") ? 5 : 3)};
     if (row.name.starts_with("disk")) {  // no late message may feign a restart of all nodes
       options.choices.profile.faults.DrawOnly({FaultKind::kRestart});
     }
-    const HuntReport report = Hunt(*driver, options).value();
+    const HuntReport report = Hunt(driver, options).value();
     const Violation found = report.findings.empty()
                                 ? Violation()
                                 : report.findings[0].outcome.violation.value_or(Violation());
@@ -183,6 +196,71 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
     EXPECT_THAT(row.invariant.empty() ? report.warnings : Show(found),
                 testing::HasSubstr(row.says));
     EXPECT_LT(report.totals.halted * 4, report.totals.runs + 8);
+  }
+};
+
+TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
+  using enum Guarantee;
+  const Row rows[] = {
+      {"recovery", "", "because more nodes were recovering or lost"},
+      {"recovery", "", "was skipped because nodes report `recovering`"},
+      {"recovery-hangs", "convergence", "is still recovering"},
+      {"disk", ""},
+      {"disk-needs-a-peer", "some node stays up"},
+      {"log", "", IsExternal() ? "" : "(docs/node-reports.md): log-agreement or same-commands"},
+      {"log-asks-once", "convergence", "is still behind, with 0 committed"},
+      {"voters", "", "did not have to converge"},
+      {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},
+      {"voters-are-not-reported", "convergence"},
+      {"term", "", IsExternal() ? "No node reported a `vote`" : ""},
+      {"term-falls", "durable-term", "goes back to term 2"},
+      {"vote", ""},
+      {"vote-is-not-saved", "durable-term", "has forgotten it"},
+      {"vote-changes", "durable-term", "now votes for"}};
+  variant = {};
+  const auto driver = NewDriver({kMonotonicTerms, kStableVotes, kFinishesRecovery});
+  for (const Row& row : rows) Expect(*driver, row, IsExternal() ? 40 : 500);
+}
+
+TEST_P(ReportsTest, AStricterCheckNeedsItsGuaranteeAndIsNamedWithout) {
+  const Row rows[] = {{"recovery-hangs", "", "finishes-recovery"},
+                      {"term-falls", "", "monotonic-terms"},
+                      {"vote", "", "stable-votes"},
+                      {"vote-is-not-saved", "durable-term", "has forgotten it"},
+                      {"vote-changes", "durable-term", "now votes for"}};
+  variant = {};
+  const auto driver = NewDriver({});
+  for (const Row& row : rows) Expect(*driver, row, 20);
+  variant = {Variant::Shape::kRaft, Variant::kEpoch | Variant::kVote};
+  Expect(*NewDriver({Guarantee::kStableVotes}), {"busy", "durable-term", "now votes for"}, 0);
+  variant = {Variant::Shape::kRaft, Variant::kEpoch};
+  Expect(*NewDriver({Guarantee::kTermsSpanEpochs}), {"busy-has-two-leaders", "election-safety"}, 0);
+}
+
+// The verdict of the system that reports nothing more is the reference.
+TEST_P(ReportsTest, NoCombinationOfReportsHidesABugOrBlamesACorrectSystem) {
+  using enum Variant::Shape;
+  constexpr unsigned kAll = 31;
+  const bool is_night = std::getenv("STAMPEDE_NIGHT") != nullptr;  // NOLINT(concurrency-mt-unsafe)
+  const std::uint64_t one_in = is_night ? 1 : IsExternal() ? 32 : 4;
+  std::uint64_t drawn = 0;
+  for (const Variant::Shape shape : {kRaft, kPaxos, kPrimaryAndBackup, kLeaderless}) {
+    for (unsigned reports = 0; reports <= kAll; ++reports) {
+      if (reports != kAll && Below(Draw(1, ++drawn), one_in) != 0) continue;
+      variant = {shape, reports};
+      SCOPED_TRACE(testing::Message()
+                   << "shape " << static_cast<int>(shape) << ", reports " << reports);
+      const auto driver = NewDriver({});
+      Expect(*driver, {"busy", ""}, IsExternal() ? 6 : 30);
+      Expect(*driver, {"busy-has-a-stuck-node", "convergence", "r2 is still behind"}, 0);
+      if (variant.Has(Variant::kData)) Expect(*driver, {"busy-loses-state", "same-states"}, 0);
+      if (shape != kRaft && shape != kPrimaryAndBackup) continue;
+      Expect(*driver,
+             variant.Has(Variant::kEpoch)
+                 ? Row{"busy-has-two-leaders", "", "led the same term in different epochs"}
+                 : Row{"busy-has-two-leaders", "election-safety"},
+             6);
+    }
   }
 }
 

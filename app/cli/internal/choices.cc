@@ -202,7 +202,9 @@ void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
   command.Add("--faults", faults_,
               "Inject only these fault types, such as drop,crash, see `" +
                   program.Typed("list faults") + "`; or none");
-  command.Add("--no-faults", no_faults_, "Inject all fault types except these");
+  command.Add(
+      "--no-faults", no_faults_,
+      "Inject all fault types except these. A family stands for several: lasting, disk or clock");
   command.Add(
       "--fault-rate", fault_rates_,
       "Inject this fault type at this rate in every run, such as drop=0.02; may be repeated");
@@ -438,7 +440,12 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
   const std::string options = OptionsOf(*choices) + from;
   chosen.command_options += options;
   chosen.choice_options = options.substr(std::min<std::size_t>(1, options.size()));
-  const auto named = ParseFaultKinds(faults_.empty() ? "none" : absl::StrJoin(faults_, ","));
+  // A family includes types that few systems can have, which is no mistake of the user.
+  std::vector<std::string> names =
+      absl::StrSplit(absl::StrJoin(faults_, ","), ',', absl::SkipEmpty());
+  std::erase_if(names,
+                [](const auto& name) { return std::ranges::count(kFaultFamilies, name) > 0; });
+  const auto named = ParseFaultKinds(names.empty() ? "none" : absl::StrJoin(names, ","));
   chosen.idle = internal::FindIdleChoices(*choices, **runs, *named);
   chosen.choices = *std::move(choices);
   if (start.has_value()) {

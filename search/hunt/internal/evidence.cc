@@ -217,7 +217,20 @@ class HuntCaveats {
     if (!has(kConvergenceName)) off.emplace_back("convergence (committed, recovering)");
     if (!has("log-agreement") && !has("same-commands"))
       off.emplace_back("log-agreement or same-commands (the log)");
+    if (!has("state-agreement") && !has("same-states"))
+      off.emplace_back("same-states (committed, the state)");
     if (!off.empty()) Add(CaveatKind::kChecksOff, {absl::StrJoin(off, ", ")});
+  }
+
+  // Only a hunt has enough runs to say so.
+  void AddGuarantees() {
+    for (const CaveatKind kind : {CaveatKind::kUndeclared, CaveatKind::kUncheckedGuarantee}) {
+      std::vector<std::string> names;
+      for (const RunNote& note : totals_.notes.Of(kind)) {
+        if (note.met == 0) names.push_back(note.subject);
+      }
+      if (!names.empty()) Add(kind, {absl::StrJoin(names, ", ")});
+    }
   }
 
   void AddByzantine(const ProtocolDriver& protocol) {
@@ -315,6 +328,7 @@ Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
     caveats.AddIdleTimers(protocol);
     caveats.AddByzantine(protocol);
     caveats.AddChecksThatAreOff(protocol);
+    caveats.AddGuarantees();
     caveats.AddUnwiped(protocol.vocabulary().roles);
   }
   for (const std::string& name :

@@ -115,7 +115,9 @@ func main() {
 		},
 		Workload:      stampede.KV,
 		RepeatsValues: true,
-		Checks:        []stampede.Check{stampede.SameCommands, stampede.Convergence},
+		Checks:        []stampede.Check{stampede.SameCommands, stampede.SameStates, stampede.Convergence},
+		// No request waits for another one.
+		Guarantees: []stampede.Guarantee{stampede.LoneRequests, stampede.EveryNodeResponds},
 		Invariants: []stampede.Invariant[*node]{
 			{Name: "primary-is-ahead", What: "no backup has a longer log than the primary", Check: primaryIsAhead},
 		},

@@ -78,7 +78,8 @@ if __name__ == "__main__":
         defects={"planted-defect": "the primary answers before the operation is durable"},
         workload="kv",
         repeats_values=True,
-        checks=["same-commands", "convergence"],
+        checks=["same-commands", "same-states", "convergence"],
+        guarantees=["lone-requests", "every-node-responds"],  # no request waits for another one
         invariants=[primary_is_ahead],
         faults=stampede.Faults(crashes=0),  # no failover, so every crashed node must restart
         progress="whole-network",
