@@ -6,15 +6,15 @@ stampede_library(scenarios
     internal/holds.h internal/layout_json.h internal/migrate.h internal/object_reader.h internal/scenario_adversary.h
     internal/scenario_conditions.h internal/source_lines.h internal/state_check.h internal/updated_text.h
     internal/continuation.h internal/earlier_wording.h internal/field_changes.h
-    internal/byzantine_json.h internal/roles.h internal/step_effects.h internal/step_reader.h internal/why_ineffective.h
+    internal/byzantine_effects.h internal/byzantine_json.h internal/roles.h internal/step_effects.h internal/step_reader.h internal/why_ineffective.h
   SOURCES
     condition.cc condition_parser.cc scenario_actions.cc scenario_driver.cc scenario_reader.cc scenario_result.cc
-    ending_faults.cc flexible_replay.cc scenario_writer.cc internal/finding_json.cc
+    ending_faults.cc scenario_ending.cc flexible_replay.cc scenario_writer.cc internal/finding_json.cc
     internal/condition_watch.cc internal/fault_choice_json.cc internal/fault_json.cc internal/field_probe.cc
     internal/field_value.cc
     internal/holds.cc internal/layout_json.cc internal/migrate.cc internal/scenario_conditions.cc
     internal/source_lines.cc internal/state_check.cc internal/updated_text.cc
     internal/continuation.cc internal/earlier_wording.cc internal/field_changes.cc
-    internal/byzantine_json.cc internal/roles.cc internal/step_effects.cc internal/step_reader.cc internal/why_ineffective.cc
+    internal/byzantine_effects.cc internal/byzantine_json.cc internal/roles.cc internal/step_effects.cc internal/step_reader.cc internal/why_ineffective.cc
   DEPENDS
     stampede::json stampede::sim absl::flat_hash_map)

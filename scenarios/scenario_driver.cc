@@ -107,6 +107,8 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.sabotage = scenario.saboteur;
   settings.exam = ExamOf(scenario);
   settings.insist = !LooksAfterHealing(scenario);
+  settings.insists_on_last = settings.insist && ChecksEnding(scenario) && expect.violation.empty();
+  settings.assumes_led_majority = scenario.assumes_led_majority;
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
                                                       : std::numeric_limits<std::uint64_t>::max();
   if (scenario.random.has_value()) settings.faults = scenario.random->faults;
@@ -151,11 +153,13 @@ bool ScenarioDriver::Perform(std::size_t index, RunControl& run) {
       Cast(index, run) &&
       internal::Visit([&](const auto& what) { return Perform(what, index, run); }, ActionOf(index));
   did ? effects_.OnPerformed(index, ActionOf(index), run) : effects_.OnSkipped(index, why_);
+  if (did) NoteRecovery(index);
   return did;
 }
 
 // The run advances only inside this function, so the listener gets all of its hits.
 DriverAct ScenarioDriver::Next(RunControl& run) {
+  if (is_ending_) return ContinueEnding(run);
   std::optional<internal::StepEffects::Listening> listening;
   if (effects_.is_on()) listening.emplace(effects_, AdversaryOf(run));
   effects_.OnTime(run.now());
@@ -169,7 +173,8 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (!waiting_ &&
       (is_at_end ||
        std::holds_alternative<scenario::Settle>(ActionOf(in_order_[next_in_order_]))) &&
-      (WaitsForTimeline(run) || (is_at_end && WaitsForResponses(run)))) {
+      (WaitsForTimeline(run) || WaitsForRandomFaults(run) ||
+       (is_at_end && WaitsForResponses(run)))) {
     Wait(run);
     return DriverAct::kActed;
   }
@@ -177,6 +182,7 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
     if (!waiting_) FlowAll({}, run);
     if (run.ended()) return DriverAct::kActed;
     const bool settles = tolerant_ || run.settings().demand_progress || has_exam_;
+    if (settles) responses_until_ = Time();
     if (!settles || (IsSettled(!std::exchange(waiting_, true), run) && !BeginsExam(run)))
       return Linger(run);
     Wait(run);
@@ -205,13 +211,17 @@ bool ScenarioDriver::BeginsExam(RunControl& run) {
 
 // All steps are done. A `never` may still have to watch.
 DriverAct ScenarioDriver::Linger(RunControl& run) {
-  if (run.now() >= conditions_.watched_until()) return DriverAct::kDone;
+  if (run.now() >= conditions_.watched_until())
+    return BeginsEnding(run) ? DriverAct::kActed : DriverAct::kDone;
   deadline_ = conditions_.watched_until();
   Wait(run);
   return DriverAct::kActed;
 }
 
 void ScenarioDriver::AfterStep(RunControl& run) {
+  if (byzantine_effects_.has_value() && run.steps() > 0 && run.steps() != seen_steps_)
+    byzantine_effects_->OnNodeStep(*scenario_, vocabulary_, run, result_);
+  if (is_ending_) return;
   if (run.steps() != seen_steps_) NoticeStep(run);
   if (run.steps() == 0) return;
   if (holds_copies_ && !run.ended()) {
@@ -243,7 +253,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
       effects_.Touch(rule.item);
   }
   // A violation in the step that breaks a `never` says more.
-  if (!outcome.violation.has_value()) {
+  if (!outcome.violation.has_value() && !is_ending_) {
     if (result_.stuck.empty() && outcome.ending != Ending::kInterrupted) conditions_.Conclude(run);
     HasFailed();
   }
@@ -463,6 +473,8 @@ bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
   }
   deadline_ = Time(Scheduled::kMostTime);
   if (!run.settled()) return false;
+  has_settled_ = true;
+  recovers_from_.reset();
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
     if (!run.IsWaiting(client)) continue;
     const std::string remark =
@@ -551,6 +563,7 @@ void ScenarioDriver::Wait(RunControl& run) {
 // Schedules the scenario's steps that the latest step of a node has triggered.
 void ScenarioDriver::NoticeStep(RunControl& run) {
   seen_steps_ = run.steps();
+  latest_step_at_ = run.now();
   conditions_.NoticeStep(run);
   effects_.OnNodeStep(run);
   NoteDuplicate(run);

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/scenarios/internal/byzantine_effects.h"
 #include "stampede/scenarios/internal/roles.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/scenario_conditions.h"
@@ -52,7 +53,10 @@ class ScenarioDriver final : public RunDriver {
   bool in_charge() const override { return true; }
 
   // Makes Result() list the ineffective steps. REQUIRES: the run has taken no step.
-  void FindIneffectiveSteps() { effects_.Start(*scenario_); }
+  void FindIneffectiveSteps() {
+    effects_.Start(*scenario_);
+    byzantine_effects_.emplace();
+  }
 
   // The result of the scenario, after the run has ended with `outcome`.
   ScenarioResult Result(const RunOutcome& outcome, RunControl& run);
@@ -162,6 +166,13 @@ class ScenarioDriver final : public RunDriver {
   // A duplicate has an effect when it arrives.
   void NoteDuplicate(RunControl& run);
 
+  // After the last step: see scenario_ending.cc.
+  void NoteRecovery(std::size_t index);
+  bool WaitsForRandomFaults(const RunControl& run);
+  std::string WhatIsOpen(const RunControl& run) const;
+  bool BeginsEnding(RunControl& run);
+  DriverAct ContinueEnding(RunControl& run);
+
   // Flexible replay: see flexible_replay.cc.
   bool skips() const { return tolerant_ || scenario_->flexible.has_value(); }
   bool adapts() const { return scenario_->flexible.has_value() && scenario_->manual_delivery; }
@@ -231,7 +242,12 @@ class ScenarioDriver final : public RunDriver {
   bool holds_copies_ = false;
   bool is_automatic_ = false;
   bool has_healed_all_ = false;
+  Time latest_step_at_;
+  std::optional<std::size_t> recovers_from_;  // the latest step that no `settle` has followed
+  bool has_settled_ = false;
+  bool is_ending_ = false;
   internal::StepEffects effects_;
+  std::optional<internal::ByzantineEffects> byzantine_effects_;
 };
 
 }  // namespace stampede

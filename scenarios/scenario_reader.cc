@@ -373,6 +373,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadRandom(fields.Find("random"), scenario));
   fields.ReportError(ReadExam(fields.Find("exam"), scenario));
   fields.Get("disable", scenario.disable);
+  fields.Get("stops_midway", scenario.stops_midway);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   internal::ReadFinding(fields, scenario);
   internal::ReadLies(fields, vocabulary, scenario);

@@ -15,6 +15,12 @@ std::string DescribeViolation(const Violation& violation) {
          (is_assertion ? " at " + std::string(node) : ": " + violation.summary);
 }
 
+std::string NoteOnEnding(const ScenarioResult& result) {
+  if (!result.ran_on) return "";
+  return ". The run went on after the steps, because " + result.open_at_end +
+         R"(. If the file means to stop there, add "stops_midway": true)";
+}
+
 }  // namespace
 
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result) {
@@ -35,14 +41,17 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
   }
   if (!result.run.violation.has_value()) {
     if (result.run.undecided) return expected + ", but a check gave up before it could decide";
-    return expects
-               ? expected +
-                     R"(, but the scenario ended without one; if the bug is fixed, expect "pass")"
-               : "";
+    if (!expects) return "";
+    return expected +
+           R"(, but the scenario ended without one; if the bug is fixed, expect "pass")" +
+           (result.open_at_end.empty() || result.ran_on
+                ? ""
+                : ". When it ended, " + result.open_at_end +
+                      R"(; with "stops_midway": false it would go on)");
   }
   const Violation& violation = *result.run.violation;
   if (!expects || violation.invariant != expect.violation)
-    return expected + ", but " + DescribeViolation(violation);
+    return expected + ", but " + DescribeViolation(violation) + NoteOnEnding(result);
   if (expect.node.has_value() && *expect.node != violation.node) {
     return expected + " by a step of " + expect.node->ToString() + ", but it was one of " +
            violation.node.ToString() + ": " + violation.summary;

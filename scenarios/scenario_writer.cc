@@ -240,6 +240,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
                       {"steps", scenario.random->steps}};
     WriteFaultChoice(scenario.random->faults, json["random"]);
   }
+  if (scenario.stops_midway.has_value()) json["stops_midway"] = *scenario.stops_midway;
   if (scenario.bounds_on_leaders) json["bounds_on_leaders"] = true;
   if (const auto& exam = scenario.exam; exam.has_value()) {
     const bool is_usual = exam->timeouts == 0 || *exam == ExamOptions{kTimeoutsOfRest};

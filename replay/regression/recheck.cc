@@ -435,7 +435,14 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
   // Without the step that let r1 recover, the crash of r2 is one too many for correct code.
   attempt.is_excused = scenario.flexible.has_value() && !finding.is_beyond_fault_model &&
                        !attempt.beyond.empty() && violation.has_value();
-  if (attempt.is_excused) attempt.result.run.violation.reset();
+  // The file has not asked for those steps, and correct code may fail in them.
+  const bool is_beyond_steps = attempt.result.ran_on && violation.has_value() &&
+                               !attempt.beyond.empty() && scenario.expect.violation.empty();
+  if (is_beyond_steps) {
+    attempt.result.remarks.push_back("After the steps, the run violated " + violation->invariant +
+                                     ", which does not count. " + attempt.beyond);
+  }
+  if (attempt.is_excused || is_beyond_steps) attempt.result.run.violation.reset();
   return attempt;
 }
 

@@ -96,6 +96,11 @@ class ScenarioAdversary final : public Adversary {
   }
   const std::vector<BegunFault>& faults() const { return begun_faults_; }
 
+  template <class Predicate>
+  void MakeLasting(const Predicate& matches) {
+    for (BegunFault& begun : begun_faults_) begun.lasts = begun.lasts || matches(begun.item);
+  }
+
   // These four return whether they ended anything.
   template <class Predicate>
   bool EndFaults(const Predicate& matches) {

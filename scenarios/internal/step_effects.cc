@@ -189,6 +189,8 @@ std::vector<IneffectiveStep> StepEffects::Explain(const scenario::Scenario& scen
   for (std::size_t i = 0; i < record.items.size(); ++i) {
     if (record.items[i].is_touched) accounted.insert(as_written(i));
   }
+  // A topology may list a link on which this run happens to send nothing.
+  if (!accounted.empty() && !std::holds_alternative<scenario::OnMessages>(action)) return {};
   std::vector<IneffectiveStep> found;
   for (std::size_t i = 0; i < std::min(record.items.size(), LengthOfList(action)); ++i) {
     if (!accounted.insert(as_written(i)).second) continue;

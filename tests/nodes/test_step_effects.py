@@ -35,7 +35,7 @@ def idle(result):
     ("step", "reason"),
     [
         (SPLIT, "lost no message"),
-        ({"cut": ["c0->*", "r1<->r2"]}, "lost no message on r1<->r2"),
+        ({"cut": ["r1<->r2"]}, "lost no message on r1<->r2"),
         ({"pause": "r2"}, "delayed no input of r2"),
         ({"pause": []}, "its list is empty"),
         ({"slow-node": "c0", "by": "0ms"}, "describe no fault"),
@@ -80,13 +80,13 @@ def test_an_operation_must_be_sent_and_manual_delivery_has_no_delays(run):
     assert idle(run([*slow, PUT, {"deliver": "Request c0->r0"}], **MANUAL)) == [1, 2]
 
 
-def test_the_name_of_a_group_is_one_item(run):
+def test_one_node_of_a_group_or_list_is_enough(run):
     def pausing(nodes):
         steps = [{"crash": "shard0.r1"}, {"pause": nodes}, {"run": "1s"}]
         return run(steps, "--node", python("shards.py"), protocol="shards")
 
-    assert pausing("shard0")["code"] == 0
-    assert "delayed no input of shard0.r1" in pausing(["shard1", "shard0.r1"])["failure"]
+    assert pausing("shard0")["code"] == pausing(["shard1", "shard0.r1"])["code"] == 0
+    assert "delayed no input of shard0.r1" in pausing(["shard0.r1"])["failure"]
 
 
 def test_an_upgrade_must_start_another_version(run, tmp_path):
@@ -192,7 +192,7 @@ def test_a_repeated_block_can_be_optional(run):
 
 
 def test_the_debugger_saves_a_run_that_never_healed(run, tmp_path):
-    steps = run([{"at": "5ms", "cut": "r0->r2", "for": "20ms"}, WAIT])["steps"]
+    steps = run([{"at": "5ms", "cut": "r0->r2", "for": "20ms"}, WAIT], stops_midway=True)["steps"]
     stampede("debug", "s.json", stdin="save d.json", cwd=tmp_path)
     saved = json.loads(stampede("run", "d.json", "--format=json", cwd=tmp_path)[1])
     assert saved["steps"] >= steps and not idle(saved), saved

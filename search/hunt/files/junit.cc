@@ -67,8 +67,8 @@ void WriteJunit(std::string_view suite, const std::vector<JunitCase>& cases, std
   const auto skipped = std::count_if(cases.begin(), cases.end(),
                                      [](const JunitCase& test) { return !test.skipped.empty(); });
   out << "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"" << XmlText(suite)
-      << "\" tests=\"" << cases.size() << "\" failures=\"" << failures << "\" skipped=\"" << skipped
-      << "\">\n";
+      << "\" tests=\"" << cases.size() << "\" failures=\"" << failures
+      << "\" errors=\"0\" skipped=\"" << skipped << "\">\n";
   std::set<std::pair<std::string, std::string>> taken;
   for (const JunitCase& test : cases) {
     char seconds[32];

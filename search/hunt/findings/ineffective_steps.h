@@ -24,6 +24,8 @@ class IneffectiveSteps {
 
  private:
   std::vector<MessageLie> told_;  // in some run
+  std::vector<MessageLie> carried_;
+  ReplicaSet equivocators_;
   std::optional<std::vector<IneffectiveStep>> in_all_runs_;
 };
 

@@ -71,6 +71,22 @@ std::string NoteOnKernel(const ProtocolDriver& protocol, const scenario::Scenari
          "}.";
 }
 
+// Tries the ending that version 3 would give an older file.
+void WarnOfEnding(const ProtocolDriver& protocol, scenario::Scenario scenario,
+                  const ScenarioResult& ran, ScenarioFileResult& result) {
+  if (ran.open_at_end.empty() || scenario.version >= 3 || scenario.stops_midway.has_value() ||
+      !scenario.expect.violation.empty())
+    return;
+  scenario.stops_midway = false;
+  const auto longer = internal::RunAttempt(protocol, scenario);
+  if (!longer.ok() || !longer->result.run.violation.has_value()) return;
+  result.warnings.push_back(
+      "the file ends while " + ran.open_at_end + ", and if the run goes on, it violates " +
+      longer->result.run.violation->invariant +
+      R"(. In version 3 of the format, that fails the scenario. "stops_midway": false shows it, )"
+      R"(and true accepts the ending.)");
+}
+
 // Runs the scenario under other salts, where it has none. If such a run is not as expected,
 // `scenario` becomes it. Returns a sentence about the runs.
 std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
@@ -285,6 +301,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   for (const std::size_t step : ran.idle) result.idle.push_back(shown(step));
   for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
   if (must_have_effects && result.passed()) ineffective.Report(*scenario, protocol, result);
+  if (must_have_effects && result.passed()) WarnOfEnding(protocol, *scenario, ran, result);
   for (const std::string& note : {of_salts, of_defect, rechecked.note, of_kernel}) {
     if (!note.empty() && result.passed()) result.not_checked.push_back(note);
     if (!note.empty() && !result.failure.empty())
@@ -465,8 +482,8 @@ void WriteAsJunit(const std::vector<ScenarioFileResult>& results, std::string_vi
                   std::ostream& out) {
   std::vector<JunitCase> cases;
   for (const ScenarioFileResult& result : results) {
-    cases.push_back({result.file, result.title, result.seconds.count(),
-                     result.error + result.failure, result.shown_events()});
+    cases.push_back({result.file, result.title.empty() ? result.file : result.title,
+                     result.seconds.count(), result.error + result.failure, result.shown_events()});
     if (!result.replay_command.empty())
       cases.back().details.push_back("Replay: " + result.replay_command);
     for (const std::string& text : result.warnings)

@@ -29,13 +29,14 @@ build/coverage/protocol_name hunt "$@" >&2 || status=$?
 [ $status -ne 2 ] || exit 2
 
 # A line of a header or a template is listed once for each use. It is reached if any use is.
+# gcov marks an unreached line with ===== if only an exception leads there.
 find build/coverage -name '*.gcno' -exec $gcov --stdout {} + 2>/dev/null | awk -F : '
   $2 + 0 == 0 && $3 == "Source" {
     root = ENVIRON["PWD"] "/"
     file = index($4, root) == 1 ? substr($4, length(root) + 1) : ""
     if (file ~ /^build\//) file = ""
   }
-  file == "" || $1 !~ /^ *([0-9]+\*?|#####)$/ { next }
+  file == "" || $1 !~ /^ *([0-9]+\*?|#####|=====)$/ { next }
   {
     place = file ":" ($2 + 0)
     count[place] += $1

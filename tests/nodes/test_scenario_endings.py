@@ -1,0 +1,94 @@
+"""The end of a scenario shows what came of its steps."""
+
+import json
+import random
+import re
+from xml.etree import ElementTree
+
+import pytest
+from test_step_effects import DONE, HEAL, PUT, SETTLE, SPLIT, run  # noqa: F401
+
+from conftest import count, stampede
+
+RANDOM = {"cluster": {"clients": 2}, "workload": {}, "random": {"steps": 5000}}
+# The protocol, its defect, and steps that used to pass with it.
+BLIND = {
+    "unanswered": ("raft", "pre-candidate-keeps-its-leader", [PUT, DONE, {"crash": "r0"}, PUT]),
+    "heal": ("vsr", "never-catches-up", [SPLIT, PUT, DONE, HEAL]),
+    "heal of links": ("vsr", "never-catches-up", [{"cut": "*->r2"}, PUT, DONE, {"heal": "*->r2"}]),
+    "for": ("vsr", "never-catches-up", [SPLIT | {"for": "30ms"}, PUT, DONE]),
+    "check after heal": (
+        "vsr",
+        "never-catches-up",
+        [SPLIT, PUT, DONE, HEAL, {"check": "r0 is primary"}],
+    ),
+}
+
+
+@pytest.mark.parametrize("case", BLIND)
+def test_a_bug_after_the_last_step_fails_version_3_and_warns_before(run, case):  # noqa: F811
+    protocol, defect, steps = BLIND[case]
+    assert run(steps, protocol=protocol)["passed"]
+    broken = {"protocol": protocol, "defect": defect}
+    assert '"stops_midway": true' in run(steps, **broken)["failure"]
+    assert run(steps, **broken, stops_midway=True)["passed"]
+    old = run(steps, **broken, version=2)
+    assert old["passed"] and "if the run goes on" in str(old["warnings"])
+    assert "if the run goes on" not in str(run(steps, protocol=protocol, version=2))
+
+
+@pytest.mark.parametrize("steps", [[SETTLE], [{"run": "1ms"}]])
+def test_the_end_waits_for_random_faults(run, steps):  # noqa: F811
+    keys = RANDOM | {"protocol": "raft"}
+    assert run(steps, **keys)["steps"] >= 5000 > run(steps, **keys, stops_midway=True)["steps"]
+    assert run(steps, "--runs=50", **keys, defect="votes-without-comparing-logs")["code"] == 1
+
+
+def test_a_never_ends_with_the_file(run):  # noqa: F811
+    steps = [{"never": "r1 is primary"}, PUT, DONE, {"crash": "r0"}, {"restart": "r0"}]
+    assert run(steps)["passed"] and not run([*steps, SETTLE])["passed"]
+
+
+def test_a_correct_protocol_passes_whatever_the_file_ends_with(tmp_path):
+    draw = random.Random(1)
+
+    def step():
+        node, other = draw.sample(["r0", "r1", "r2", "c0"], 2)
+        return {"optional": True} | draw.choice(
+            [
+                {"invoke": "put x 1"},
+                {"cut": f"{node}->{other}"},
+                {"partition": [[node], [other]], "for": "50ms"},
+                {"pause": node},
+                {"slow-node": node, "by": "2s"},
+                {"crash": node, "loss": draw.choice(["unsynced", "everything"])},
+                {"restart": node},
+                HEAL,
+            ]
+        )
+
+    for number in range(count(150, 3000)):
+        steps = [PUT, DONE, *(step() for _ in range(draw.randint(1, 6)))]
+        file = {"version": 3, "protocol": draw.choice(["vsr", "raft", "abd"]), "steps": steps}
+        for name, more in [("ends", {}), ("stops", {"stops_midway": True})]:
+            text = json.dumps(file | more | {"expect": "pass"})
+            (tmp_path / f"{number}.{name}.json").write_text(text)
+    said = stampede("run", tmp_path, "--format=json", "--in-process")[1]
+    results = {one["file"]: one for one in map(json.loads, re.findall(r"^{.*", said, re.M))}
+    pairs = [(one, results[name.replace(".ends.", ".stops.")]) for name, one in results.items()]
+    assert [ends for ends, stops in pairs if stops["passed"] and not ends["passed"]] == []
+    assert sum(ends["steps"] > stops["steps"] for ends, stops in pairs) > len(pairs) / 8
+
+
+def test_one_part_with_an_effect_is_enough(run):  # noqa: F811
+    assert run([{"cut": ["r0->r2", "r1->r2"]}, PUT, DONE, SETTLE])["passed"]
+    flap = [{"cut": "r0->r2"}, {"run": "5ms"}, HEAL, {"run": "5ms"}]
+    assert run([PUT, {"repeat": 10, "steps": flap}, SETTLE])["passed"]
+    flap[0] = {"cut": "r1->r2"}
+    assert "had no effect" in run([PUT, {"repeat": 10, "steps": flap}, SETTLE])["failure"]
+
+
+def test_junit_has_what_jenkins_requires(run, tmp_path):  # noqa: F811
+    run([PUT])
+    suite = ElementTree.fromstring(stampede("run", tmp_path / "s.json", "--format=junit")[1])
+    assert suite.get("errors") == "0" and suite[0].get("name").endswith("s.json")
