@@ -11,6 +11,7 @@
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/files/output_file.h"
+#include "stampede/hunt/findings/assumptions.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
@@ -60,6 +61,9 @@ report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriv
     if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
   }
   report.shortest = shrunk->shrunk.finished;
+  report.assumptions =
+      internal::FindAssumptions(protocol, shrunk->shrunk.scenario, report.shown_violation(),
+                                /*is_shrunk=*/true, RunExecutor(limits.children));
   return {shrunk->timeline, shrunk->logs, ""};
 }
 
@@ -162,7 +166,9 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   if (is_fatal)
     outputs.story = [&report](const std::string& line) { report.last_events.Add(line); };
   scenario::Scenario scenario;
-  if (options.shrink.has_value()) outputs.scenario = &scenario;
+  if (options.shrink.has_value() ||
+      internal::CanFindAssumptions(protocol, *finding.outcome.violation))
+    outputs.scenario = &scenario;
   // Report the finding even if its files cannot be written.
   const auto keep = [&report](std::string& file, const absl::Status& status) {
     if (status.ok()) return;
@@ -203,8 +209,13 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     keep(report.trace_file,
          KeepTrace(runs, outputs.command, RunExecutor(options.children), report));
   }
-  if (report.scenario.empty() && again.violation.has_value())
+  if (report.scenario.empty() && again.violation.has_value()) {
     told = report::TellRun(again, [&](const RunOutputs& wanted) { runs.Record(seed, wanted); });
+    if (report.mismatch.empty()) {
+      report.assumptions = internal::FindAssumptions(
+          protocol, scenario, *again.violation, /*is_shrunk=*/false, RunExecutor(options.children));
+    }
+  }
   for (const auto& [node, log] : told.logs) {
     std::string file = absl::StrCat(name, ".", node, ".log");
     if (writes) keep(file, WriteFile(file, log));
@@ -290,6 +301,7 @@ Json FindingToJson(const FindingReport& report) {
   json["fingerprint"] = std::to_string(report.outcome.fingerprint);
   json["violation"] = ToJson(*report.outcome.violation);
   json["signature"] = report.signature;
+  if (!report.assumptions.empty()) json["assumptions"] = report.assumptions;
   if (report.provisional) json["provisional"] = true;
   if (!report.trace_file.empty()) json["trace_file"] = report.trace_file;
   if (!report.not_shrunk.empty()) json["not_shrunk"] = report.not_shrunk;

@@ -62,6 +62,7 @@ struct FindingReport {
   std::string shrunk_command = {};       // replays the shrunk run; like `save_command`, not stored
   std::string mismatch = {};             // see ReplayMismatch()
   report::Timeline timeline = {};        // in place of `last_events`
+  std::vector<std::string> assumptions = {};  // see FindAssumptions()
 
   void SetTimeline(report::ToldRun told);
 
@@ -76,7 +77,7 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, faults, path, outline, mismatch, timeline)
+                  actions, faults, path, outline, mismatch, timeline, assumptions)
   STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command)
 };
 

@@ -131,6 +131,7 @@ std::string FindingText(const FindingReport& report, const TextStyle& style, boo
   std::vector<TableLine> lines;
   if (!internal::IsClaim(violation)) lines.push_back({"  " + Abridged(violation.summary, whole)});
   AddDetails(report, whole, lines);
+  for (const std::string& sentence : report.assumptions) lines.push_back({"  " + sentence});
   if (report.count > 1) {
     lines.push_back({absl::StrCat(
         "  ", report.count, " runs failed like this one, not necessarily for the same reason")});

@@ -1,0 +1,168 @@
+#include "stampede/hunt/findings/assumptions.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/node_language.h"
+#include "stampede/invariants/liveness.h"
+#include "stampede/sim/names.h"
+#include "stampede/sim/traits_of_runs.h"
+
+namespace stampede::internal {
+namespace {
+
+using scenario::Scenario;
+
+class Experiments {
+ public:
+  Experiments(const ProtocolDriver& protocol, Scenario failing)
+      : protocol_(protocol), failing_(std::move(failing)) {}
+
+  // The narrowest change comes first, since the others would also stop the search for real bugs.
+  std::string OfProgress() const {
+    Scenario changed = failing_;
+    changed.assumes_led_majority = true;
+    if (protocol_.vocabulary().roles.empty() && HasLeaderAndLastingFault() && Passes(changed)) {
+      return "It would be allowed if only a majority around the current leader had to make "
+             "progress. " +
+             Hint("Return LedMajority from CanProgress", "Declare led-majority in {progress}") +
+             " if your nodes keep a leader that reaches a majority, as with pre-vote and "
+             "check-quorum.";
+    }
+    if (PassesWithChanged<scenario::Inject>(
+            [](auto& inject) { return std::exchange(inject.lasts, false); })) {
+      return "It needs a fault that never heals. Hunt with --no-faults lasting if your system "
+             "promises progress only after all faults have healed.";
+    }
+    if (PassesWithChanged<scenario::Crash>([this](auto& crash) { return Restarts(crash); })) {
+      return "It needs a node that never restarts. Hunt with --no-faults crash if your system "
+             "promises progress only when all its nodes are up.";
+    }
+    return "";
+  }
+
+  std::string OfNetwork(bool is_shrunk) const {
+    if (failing_.ordered.value_or(protocol_.network() == Network::kOrdered)) return "";
+    const std::string disorder = FindDisorder();
+    if (disorder.empty()) return "";
+    Scenario changed = failing_;
+    changed.ordered = true;
+    std::erase_if(changed.steps, [](const scenario::Step& step) {
+      const auto* on = std::get_if<scenario::OnMessages>(&step.action);
+      return on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate;
+    });
+    if (!changed.flexible.has_value()) changed.flexible.emplace();
+    // Order also shifts the timing, and a fragile run passes after any shift. So try to refute it.
+    for (std::uint64_t variation = 0; variation < (is_shrunk ? 8 : 3); ++variation) {
+      changed.flexible->variation = variation;
+      changed.network_salt = failing_.network_salt + variation;
+      if (!Passes(changed)) return "";
+    }
+    return (is_shrunk ? "It needs " + disorder + ", which TCP would not deliver. "
+                      : "This run has " + disorder +
+                            ", and passes on links like TCP's; another run may not. ") +
+           Hint("Declare kNetwork = Network::kOrdered", "Declare ordered in {network}") +
+           ", or hunt with --ordered, if each pair of nodes uses one connection at a time.";
+  }
+
+ private:
+  bool Passes(const Scenario& changed) const {
+    const auto ran = protocol_.RunScenario(changed, /*without_defect=*/false, {});
+    return ran.ok() && !ran->run.violation.has_value() && !ran->run.undecided && ran->stuck.empty();
+  }
+
+  // `change` returns whether it has changed its action.
+  template <class Action>
+  bool PassesWithChanged(const auto& change) const {
+    Scenario changed = failing_;
+    bool has_changed = false;
+    for (scenario::Step& step : changed.steps) {
+      if (auto* action = std::get_if<Action>(&step.action)) has_changed |= change(*action);
+    }
+    return has_changed && Passes(changed);
+  }
+
+  bool Restarts(scenario::Crash& crash) const {
+    const auto restarts_it = [&](const scenario::Step& step) {
+      const auto* restart = std::get_if<scenario::Restart>(&step.action);
+      return restart != nullptr && restart->node == crash.node;
+    };
+    if (crash.span.has_value() || crash.node.is_client() ||
+        std::ranges::any_of(failing_.steps, restarts_it))
+      return false;
+    crash.span = Seconds(1);
+    return true;
+  }
+
+  // Without a leader, LedMajority would promise nothing, and so allow every run.
+  bool HasLeaderAndLastingFault() const {
+    const auto lasts = [](const scenario::Step& step) {
+      const auto* inject = std::get_if<scenario::Inject>(&step.action);
+      return inject != nullptr && inject->lasts;
+    };
+    if (std::ranges::none_of(failing_.steps, lasts)) return false;
+    bool has_leader = false;
+    Watch([&](const StepView&, const RunControl& run) {
+      has_leader = std::ranges::any_of(run.summaries(), &ReplicaSummary::leading);
+    });
+    return has_leader;
+  }
+
+  std::string FindDisorder() const {
+    bool is_duplicated = false;
+    bool is_reordered = false;
+    std::map<std::pair<NodeId, NodeId>, std::uint64_t> newest;  // by link: when it was sent
+    Watch([&](const StepView& step, const RunControl&) {
+      if (!IsNameOfMessage(step.cause.packed_name)) return;
+      const MessageName name = MessageName::Unpack(step.cause.packed_name);
+      std::uint64_t& sent = newest[{name.from, name.to}];
+      is_duplicated |= name.copy != 0;
+      is_reordered |= name.copy == 0 && step.cause.step < sent;
+      sent = std::max(sent, step.cause.step);
+    });
+    if (is_duplicated)
+      return is_reordered ? "a duplicated or reordered message" : "a duplicated message";
+    return is_reordered ? "a reordered message" : "";
+  }
+
+  void Watch(decltype(RunOutputs::on_step) on_step) const {
+    RunOutputs outputs;
+    outputs.on_step = std::move(on_step);
+    protocol_.RunScenario(failing_, /*without_defect=*/false, outputs).status().IgnoreError();
+  }
+
+  const ProtocolDriver& protocol_;
+  const Scenario failing_;
+};
+
+}  // namespace
+
+bool CanFindAssumptions(const ProtocolDriver& protocol, const Violation& violation) {
+  // Each experiment repeats the run. A step that ends its process is known only for the run itself.
+  constexpr std::uint64_t kMaxSteps = 200'000;
+  return violation.step <= kMaxSteps && !IsFatal(violation.invariant) &&
+         !RunsAreSlow(protocol.vocabulary());
+}
+
+std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const Scenario& failing,
+                                         const Violation& violation, bool is_shrunk,
+                                         const RunExecutor& executor) {
+  if (!CanFindAssumptions(protocol, violation)) return {};
+  const auto find = [&] {
+    const Experiments experiments(protocol, failing);
+    const std::string of_progress =
+        IsOfLiveness(violation.invariant) ? experiments.OfProgress() : "";
+    const bool has_messages = !protocol.has_sockets() && !StepsAreOpaque(protocol.vocabulary());
+    return of_progress + "\n" + (has_messages ? experiments.OfNetwork(is_shrunk) : "");
+  };
+  const auto called = executor.Call(find);
+  if (!called.ok() || called->death.has_value()) return {};
+  return absl::StrSplit(called->value, '\n', absl::SkipEmpty());
+}
+
+}  // namespace stampede::internal

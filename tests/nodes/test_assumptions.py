@@ -1,0 +1,61 @@
+"""Requests that need a retry, and what a finding says about the assumption that it rests on."""
+
+import json
+import re
+
+import pytest
+
+from conftest import count, hunt, python
+
+DEFECTS = {
+    "never-flushes": ("lone-requests", "did not reply to a lone request"),
+    "one-node-is-stuck": ("every-node-responds", "ignored their last requests"),
+}
+
+
+@pytest.mark.parametrize("defect", DEFECTS)
+def test_silence_is_a_caveat_and_by_declaration_a_violation(defect):
+    guarantee, caveat = DEFECTS[defect]
+    options = ["--replicas=3", "--faults=drop", "--defect", defect]
+    code, said = hunt(python("assumes.py", "batches"), *options, runs=60)
+    assert code == 0 and caveat in " ".join(said.split()) and guarantee in said, said
+    code, said = hunt(python("assumes.py", "batches", guarantee), *options, runs=300)
+    assert code == 1 and "has not replied to a request that was sent once" in said, said
+
+
+def test_a_correct_server_keeps_both_guarantees():
+    node = python("assumes.py", "batches", "lone-requests", "every-node-responds")
+    code, said = hunt(node, runs=count(60, 2000))
+    assert code == 0 and "lone request" not in said and "never checked" not in said, said
+
+
+def assumptions(node, *options):
+    code, said = hunt(node, "--replicas=3", "--format=json", *options, runs=300)
+    assert code == 1, said
+    finding = json.loads(re.search(r'^{"finding".*', said, re.M)[0])["finding"]
+    return " ".join(finding.get("assumptions", []))
+
+
+@pytest.mark.parametrize("shrinking", [["--no-shrink"], ["--shrink-for", "5s"]])
+@pytest.mark.parametrize(
+    ("kind", "faults", "advice", "followed"),
+    [
+        ("order", "duplicate", "--ordered", ["--ordered"]),
+        ("order", "delay,hold", "--ordered", ["--ordered"]),
+        ("progress", "lasting-cuts", "--no-faults lasting", ["--no-faults=lasting"]),
+        ("progress", "crash", "--no-faults crash", ["--no-faults=crash"]),
+    ],
+)
+def test_a_hunt_that_follows_the_advice_passes(shrinking, kind, faults, advice, followed):
+    node = python("assumes.py", kind)
+    assert advice in assumptions(node, "--faults", faults, *shrinking)
+    assert hunt(node, "--replicas=3", "--faults", faults, *followed, runs=20)[0] != 1
+
+
+def test_a_finding_names_the_progress_condition_that_allows_it():
+    said = assumptions(python("assumes.py", "led"), "--faults=lasting-cuts", "--no-shrink")
+    assert "led-majority in serve(progress=...)" in said
+
+
+def test_a_bug_that_needs_no_assumption_gets_no_advice():
+    assert assumptions(python("assumes.py", "loss"), "--faults=duplicate,reorder") == ""
