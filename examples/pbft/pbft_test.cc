@@ -1,6 +1,7 @@
 #include "pbft.h"
 
 #include <sstream>
+#include <string>
 
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
@@ -47,4 +48,31 @@ TEST(Pbft, RunsWithLiesRepeatFromTheirScenariosAndTraces) {
     EXPECT_EQ(pbft->Replay(trace.str(), {}, {}).value().difference, "");
   }
   EXPECT_GT(lies, 30);
+}
+
+// A scenario of version 3 fails for a lie or a twin that is missing from these results.
+TEST(Pbft, ALieOrATwinHasAnEffectOnlyIfPeersCanSeeIt) {
+  const auto pbft = stampede::NewProtocolDriver<Pbft>();
+  const auto run = [&](const std::string& liar, const std::string& fault) {
+    const std::string text =
+        R"({"version": 3, "protocol": "pbft", "cluster": {"replicas": 4, "clients": 2)" + liar +
+        R"(, "steps": [)" + fault + R"({"invoke": {"add": 1}, "client": "c0"},
+           {"invoke": {"add": 2}, "client": "c1"}, {"run": "10ms"}], "stops_midway": true,
+           "expect": "pass"})";
+    stampede::RunOutputs outputs;
+    outputs.finds_ineffective_steps = true;
+    const auto file = stampede::ParseScenario(text, pbft->vocabulary());
+    return pbft->RunScenario(file.value(), false, outputs).value();
+  };
+  const std::string lies =
+      R"(}, "lies": [{"message": "PrePrepare r0->r1", "says": {"request.add": 2}}])";
+  EXPECT_EQ(run(lies, "").carried_lies.size(), 1);
+  const stampede::ScenarioResult cut = run(lies, R"({"cut": "r0->r1"},)");
+  EXPECT_EQ(cut.run.lies.size(), 1);
+  EXPECT_TRUE(cut.carried_lies.empty());
+
+  const std::string twin = R"(, "twins": ["r0"]})";
+  const std::string split = R"({"partition": [["r0", "r1", "c0"], ["r4", "r2", "r3", "c1"]]},)";
+  EXPECT_FALSE(run(twin, split).equivocators.empty());
+  EXPECT_TRUE(run(twin, R"({"cut": "*->r4"},)").equivocators.empty());
 }

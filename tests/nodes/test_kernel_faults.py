@@ -11,7 +11,7 @@ import time
 
 import pytest
 from test_binaries import cluster, hunt
-from test_server_faults import ID_CLIENT, printed, python_node
+from test_server_faults import ID_CLIENT, printed
 from test_suites import ALONE, PREPARE
 
 from conftest import HERE, stampede
