@@ -107,7 +107,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.sabotage = scenario.saboteur;
   settings.exam = ExamOf(scenario);
   settings.insist = !LooksAfterHealing(scenario);
-  settings.insists_on_last = settings.insist && ChecksEnding(scenario) && expect.violation.empty();
+  settings.insists_on_last = settings.insist && ChecksEnding(scenario);
   settings.assumes_led_majority = scenario.assumes_led_majority;
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
                                                       : std::numeric_limits<std::uint64_t>::max();
@@ -221,7 +221,10 @@ DriverAct ScenarioDriver::Linger(RunControl& run) {
 void ScenarioDriver::AfterStep(RunControl& run) {
   if (byzantine_effects_.has_value() && run.steps() > 0 && run.steps() != seen_steps_)
     byzantine_effects_->OnNodeStep(*scenario_, vocabulary_, run, result_);
-  if (is_ending_) return;
+  if (is_ending_) {
+    if (std::exchange(seen_steps_, run.steps()) != run.steps()) effects_.OnNodeStep(run);
+    return;
+  }
   if (run.steps() != seen_steps_) NoticeStep(run);
   if (run.steps() == 0) return;
   if (holds_copies_ && !run.ended()) {

@@ -43,8 +43,6 @@ void ScenarioDriver::NoteRecovery(std::size_t index) {
   if (LeadsToRecovery(ActionOf(index))) recovers_from_ = index;
 }
 
-// A stored file that expects a violation may need the state in which `settle` used to find the
-// cluster, so it waits only if it says so.
 bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
   if (!scenario_->random.has_value() || run.healed() || has_healed_all_ ||
       scenario_->manual_delivery)
@@ -53,8 +51,7 @@ bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
   deadline_ = latest_step_at_ + scenario_->liveness_bound;
   if (run.now() >= deadline_) return false;
   result_.open_at_end = "the steps of \"random\" were not over";
-  const bool waits = ChecksEnding(*scenario_) &&
-                     (scenario_->expect.violation.empty() || scenario_->stops_midway.has_value());
+  const bool waits = ChecksEnding(*scenario_);
   result_.ran_on |= waits;
   return waits;
 }
@@ -70,13 +67,13 @@ std::string ScenarioDriver::WhatIsOpen(const RunControl& run) const {
   return scenario_->random.has_value() ? "the cluster had not settled" : "";
 }
 
-// The file's own checks are over by then. What they would see later is not what they were about.
+// The file's conditions are over by then. What they would see later is not what they were about.
 bool ScenarioDriver::BeginsEnding(RunControl& run) {
   if (has_settled_ && !recovers_from_.has_value() && responses_until_ == Time()) return false;
   const std::string open = WhatIsOpen(run);
   if (open.empty()) return false;
   result_.open_at_end = open;
-  if (!ChecksEnding(*scenario_) || !unanswered_.empty()) return false;
+  if (!ChecksEnding(*scenario_)) return false;
   conditions_.Conclude(run);
   if (HasFailed()) return false;
   AdversaryOf(run).MakeLasting([this](StepItem item) { return IsOutage(ActionOf(item.step)); });
@@ -88,6 +85,8 @@ bool ScenarioDriver::BeginsEnding(RunControl& run) {
 }
 
 DriverAct ScenarioDriver::ContinueEnding(RunControl& run) {
+  AfterStep(run);
+  if (!AnswersFit(run)) return DriverAct::kStuck;
   if (IsSettled(/*begins=*/false, run)) return DriverAct::kDone;
   Wait(run);
   return DriverAct::kActed;

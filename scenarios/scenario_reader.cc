@@ -379,6 +379,9 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   internal::ReadLies(fields, vocabulary, scenario);
   fields.ReportError(StepListReader(vocabulary, scenario).Read(fields.Find("steps"), ""));
   fields.ReportError(ReadExpectation(fields.Find("expect"), layout, scenario));
+  // A stored file may need the state in which its violation was found, before `random` was over.
+  if (ChecksEnding(scenario) && scenario.random.has_value() && !scenario.expect.violation.empty())
+    scenario.stops_midway = scenario.stops_midway.value_or(true);
   if (const Json* verdict = fields.Find("without_defect"); verdict != nullptr) {
     scenario.passes_without_defect = true;
     if (*verdict != "pass") {

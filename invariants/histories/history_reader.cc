@@ -621,6 +621,12 @@ absl::StatusOr<RecordedHistory> ReadLines(std::string_view text, HistoryFormat f
     if (auto status = reading.FindModel(); !status.ok()) return status;
     recorded.guesses.model = header.own == nullptr;
   }
+  for (const auto& [old, name] : options.operations) {
+    if (header.own != nullptr || name == "drain" || ParseFunction(name).has_value()) continue;
+    return absl::InvalidArgumentError(
+        "--operation: there is no operation '" + name +
+        "'; most logs need read, write, cas or delete. To leave one out, remove its lines");
+  }
   recorded.model = header.own != nullptr ? ModelKind::kOwn : *header.model;
   const auto make = [&](const Dialect& dialect) {
     return header.own != nullptr ? NewInterpreter(*header.own, options.failed_cas, dialect)

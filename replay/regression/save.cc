@@ -179,6 +179,7 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   result.run.violation = violation;
   const bool is_beyond = has_steps && !promises.Explain(result).empty();
 
+  if (ChecksEnding(failing)) failing.stops_midway = false;  // a saved finding would stop
   DetachFromExpectation(protocol, failing);
   scenario::SavedFinding& finding = *failing.finding;
   finding.violation = NameOfKind(violation);

@@ -40,6 +40,7 @@ scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
         {"", "", scenario::InOrder{}, scenario::Run{last + Microseconds(1) - Time()}});
   scenario.expect = {};
   scenario.exam.reset();
+  if (scenario.version >= 3 || scenario.stops_midway.has_value()) scenario.stops_midway = true;
   scenario.finding.reset();
   scenario.passes_without_defect = false;
   return scenario;

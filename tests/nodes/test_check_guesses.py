@@ -132,6 +132,16 @@ def test_several_columns_form_a_key(tmp_path, form, column):
     assert stampede(*joins)[0] == 1
 
 
+@pytest.mark.parametrize(("last", "codes"), [(1, [1, 0]), (3, [0, 1])])
+def test_key_spaces_are_asked_about_whichever_verdict_they_change(tmp_path, last, codes):
+    rows = ["put,t,b,1", "put,u,b,2", "put,t,c,3", f"get,t,b,{last}"]
+    text = "".join(f"{row},k,{2 * i},{2 * i + 1}\n" for i, row in enumerate(rows))
+    (tmp_path / "log.csv").write_text("op,tenant,bucket,value,key,start,end\n" + text)
+    code, said = stampede("check", tmp_path / "log.csv")
+    assert code == 2 and "of the key" in said, said
+    assert [stampede(*words)[0] for words in readings(said)[:2]] == codes, said
+
+
 @pytest.mark.parametrize("column", ["server", "node_id", "via"])
 def test_a_column_of_servers_raises_no_question(tmp_path, column):
     rows = [f"client,op,value,start,end,status,{column}"]

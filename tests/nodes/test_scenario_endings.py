@@ -44,6 +44,29 @@ def test_the_end_waits_for_random_faults(run, steps):  # noqa: F811
     assert run(steps, "--runs=50", **keys, defect="votes-without-comparing-logs")["code"] == 1
 
 
+@pytest.mark.parametrize("case", ["unanswered", "heal", "for"])
+def test_a_failure_after_the_last_step_survives_shrinking(run, tmp_path, case):  # noqa: F811
+    protocol, defect, steps = BLIND[case]
+    run(steps, protocol=protocol, defect=defect)
+    stampede("shrink", "s.json", "-o", "shrunk.json", "--shrink-runs=200", cwd=tmp_path)
+    code, said = stampede("replay", "shrunk.json", cwd=tmp_path)
+    assert code == 1 and "VIOLATION" in said, said
+
+
+def test_responses_after_the_last_step_count(run):  # noqa: F811
+    def asking(expected):
+        get = {"invoke": "get x", "answers": expected}
+        return run([{"cut": "c0->*"}, PUT, get, {"run": "20ms"}, HEAL], protocol="raft")
+
+    assert asking("1")["passed"] and "answer" in asking("2")["failure"]
+
+
+def test_a_hunt_from_a_file_begins_before_its_ending(run, tmp_path):  # noqa: F811
+    run([SPLIT, PUT, DONE, HEAL])
+    said = stampede("hunt", "s.json", "--runs=20", "--format=json", cwd=tmp_path)[1]
+    assert sum(one["runs"] for one in json.loads(said)["hunt"]["faults"].values()) > 20
+
+
 def test_a_never_ends_with_the_file(run):  # noqa: F811
     steps = [{"never": "r1 is primary"}, PUT, DONE, {"crash": "r0"}, {"restart": "r0"}]
     assert run(steps)["passed"] and not run([*steps, SETTLE])["passed"]

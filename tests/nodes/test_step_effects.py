@@ -75,7 +75,7 @@ def test_a_warning_reaches_the_terminal_and_junit_but_spares_flexible_files(run,
 
 
 def test_an_operation_must_be_sent_and_manual_delivery_has_no_delays(run):
-    assert idle(run([PUT, PUT, {"run": "1us"}])) == [2]
+    assert idle(run([PUT, PUT, {"run": "1us"}], stops_midway=True)) == [2]
     slow = [{"slow-node": "r0", "by": "1s"}, {"delay": "Request c0->r0", "by": "1s"}]
     assert idle(run([*slow, PUT, {"deliver": "Request c0->r0"}], **MANUAL)) == [1, 2]
 

@@ -68,12 +68,14 @@ class Questioner {
     const bool passes = first_.verdict == Verdict::kOk;
     std::optional<Result> result;
     bool has_milder_column = false;
+    std::vector<ColumnRole> key_parts;
     Inquiry asked, joint;  // each about one column, which matters alone or together with others
     for (const ColumnRole& role : RolesOfSkippedColumns(text_, options_, first_.file, passes)) {
       if (!asked.answers.empty() && !asked.answers[0].options.columns.contains(role.column))
         continue;
       ReadOptions other = options_;
       Name(role, other);
+      if (IsPartOfKey(role)) key_parts.push_back(role);
       if (role.words.empty()) {
         if (MattersAs(role, other)) AskAboutColumn(role, asked);
         continue;
@@ -101,6 +103,7 @@ class Questioner {
         AskAboutColumn(role, asked);
       }
     }
+    if (asked.answers.empty() && !passes) asked = AskAboutKeyParts(key_parts);
     if (asked.answers.size() + joint.answers.size() > 0)
       return asked.answers.empty() ? joint : asked;
     if (LacksAnswers()) {
@@ -182,6 +185,23 @@ class Questioner {
     }
     asked.questions.push_back("The verdict depends on whether " + column + what + "." +
                               ListWords(role.words, answer, asked.answers));
+  }
+
+  // A violation may go only if the key has all of them, such as a tenant and a bucket.
+  Inquiry AskAboutKeyParts(const std::vector<ColumnRole>& parts) const {
+    if (parts.size() < 2) return {};
+    Answer skips = {{"they mean something else"}, options_};
+    Answer joins = {{"they are parts of the key"}, options_};
+    std::vector<std::string> names;
+    for (const ColumnRole& part : parts) {
+      skips.options.columns[part.column] = ColumnMeaning::kSkip;
+      Name(part, joins.options);
+      names.push_back("'" + part.column + "'");
+    }
+    if (VerdictOf(joins.options) != Verdict::kOk) return {};
+    return {{"The verdict depends on whether the columns " + ListOf(names, " and ", names.size()) +
+             " are parts of the key."},
+            {skips, joins}};
   }
 
   // Whether the word may be how the client says that a read found nothing. Another word is likelier

@@ -39,6 +39,12 @@ bool NamesServers(std::string_view column) {
          !IsNamedLikeStatus(column) && !Matches("*error*|*status*|*result*", column);
 }
 
+// These are a part of the key, if the system has more than one of them.
+bool NamesKeySpace(std::string_view column) {
+  return Matches("*bucket*|*namespace*|*keyspace*|*tenant*|*collection*|*database*|db|ns",
+                 column.substr(column.rfind('.') + 1));
+}
+
 bool ReadsValue(const Datum& steps) {
   return std::ranges::any_of(steps.items, [](const Datum& step) {
     return step.items.size() == 3 && IsAnswered(step.items[0].text) && !step.items[2].is_nil();
@@ -193,7 +199,6 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
   const RecordedHistory::Guesses& guesses = file.guesses;
   const bool is_sum = file.model == ModelKind::kCounter || file.model == ModelKind::kAccumulator;
   const bool lacks_keys = !guesses.has_keys && !passes;
-  const bool may_lack_key_part = guesses.has_keys && !passes;
   const bool has_failures = IsTable(file) && guesses.has_status;
   const bool has_status = has_failures || (IsTable(file) && HasColumnFor(kStatus, text, options));
   std::vector<ColumnRole> roles;
@@ -205,7 +210,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
     if (!guesses.has_keys && IsOneOf(Words::kKeyName, column)) roles.push_back({column, kKey});
     // Events have a type, so only a telling name casts doubt on it.
     const bool may_hold_statuses = IsTable(file) || NamesStatuses(column);
-    const bool keeps_values = !passes || !guesses.has_answers;
+    const bool keeps_values = !passes || NamesKeySpace(column) || !guesses.has_answers;
     if (!keeps_values && !may_hold_statuses) continue;
     // Most columns are ruled out by the start of a long file.
     if (!keeps_values && text.size() > kSample &&
@@ -220,10 +225,10 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       if (share > 0) continue;
     }
     if (lacks_keys && survey.HoldsKeys(9)) roles.push_back({column, kKey, true});
-    if (may_lack_key_part && survey.words.size() > 1 &&
-        (IsOneOf(Words::kKeyName, column.substr(column.rfind('.') + 1)) ||
-         Matches("*namespace*|*tenant*|*collection*|*database*|db|ns", column) ||
-         (!NamesServers(column) && survey.HoldsKeys(10))))
+    const bool may_be_key_part = IsOneOf(Words::kKeyName, column.substr(column.rfind('.') + 1)) ||
+                                 (!NamesServers(column) && survey.HoldsKeys(10));
+    if (guesses.has_keys && survey.words.size() > 1 &&
+        (NamesKeySpace(column) || (!passes && may_be_key_part)))
       roles.push_back({column, kKey});
     if (IsTable(file) && survey.MayHoldSwaps() && !NamesColumn(options, kSwapped)) {
       const bool is_only_of_swaps =
@@ -232,7 +237,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       if (is_only_of_swaps) continue;
     }
     if (!survey.HasWordsOfStatuses() &&
-        (NamesServers(column) ||
+        (NamesServers(column) || NamesKeySpace(column) ||
          (passes && survey.answer_words.size() > 1 && !IsNamedLikeStatus(column))))
       continue;
     std::set<std::string> ok = WordsForSuccess(survey, column);

@@ -228,7 +228,10 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
       limits.plan != nullptr ? *limits.plan : internal::ShrinkPlanOf(protocol);
   internal::ShrinkBudget budget(limits, plan, scenario.steps.size());
   internal::Shrinker shrinker(limits, protocol, plan, budget);
-  if (auto status = shrinker.Begin(scenario); !status.ok()) return status;
+  Scenario start = scenario;
+  // Its variants expect a violation, or are flexible, and must still end as it does.
+  if (ChecksEnding(start)) start.stops_midway = false;
+  if (auto status = shrinker.Begin(start); !status.ok()) return status;
   std::optional<PassesResult> result;
   // A step that hangs or exhausts the memory would take too long to find in each run.
   if (const std::string& invariant = shrinker.violation().invariant;
