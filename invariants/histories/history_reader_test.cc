@@ -167,7 +167,8 @@ INSTANTIATE_TEST_SUITE_P(
                    "line 2: /type: expected invoke, ok, fail or info, found 'begin'"},
         BrokenCase{"UnknownFunction",
                    kJsonHeader + "{\"process\": 0, \"type\": \"ok\", \"f\": \"swap\"}\n",
-                   "line 2: /f: expected one of read, write, cas, found 'swap'"},
+                   "line 2: /f: expected one of read, write, cas, found 'swap'; if it is one of "
+                   "them, give --operation 'swap=NAME'"},
         BrokenCase{"FractionAsProcess",
                    kJsonHeader + "{\"process\": 0.5, \"type\": \"ok\", \"f\": \"read\"}\n",
                    "line 2: /process: expected a string or a whole number, found '0.5'"},
@@ -214,7 +215,8 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(
     Jepsen, BrokenHistoryTest,
     testing::Values(BrokenCase{"UnknownFunction", "INFO jepsen.util - 1 :ok :swap 1\n",
-                               "line 1: /f: expected one of read, write, cas, found 'swap'"},
+                               "line 1: /f: expected one of read, write, cas, found 'swap'; if it "
+                               "is one of them, give --operation 'swap=NAME'"},
                     BrokenCase{
                         "CasWithoutBrackets", "INFO jepsen.util - 1 :invoke :cas 1\n",
                         "line 1: /value: expected [FROM, TO], found '1' (the model cas-register is "

@@ -206,7 +206,8 @@ constexpr CaveatRow kCaveatRows[] = {
      "In $2, a crash or a permanent fault was skipped because it would have left no majority of the "
      "reported `voters`.", "", FromNotes::kListed},
     {CaveatKind::kNonVoters, "non-voters", kNothingFound,
-     "In $2, running nodes did not have to converge because they were not among the `voters`.", "",
+     "In $2, running nodes did not have to converge or respond, because they were not among the "
+     "`voters`.", "",
      FromNotes::kListed},
     {CaveatKind::kSharedTerm, "shared term", kNothingFound,
      "In $2, two nodes led the same term in different epochs. If terms never start over, as in Raft, "

@@ -70,9 +70,11 @@ else:
         name="t",
         messages=["Count"],
         timers=["tick"],
-        checks={"led": ["election-safety", "convergence"], "progress": ["convergence"]}.get(
-            KIND, []
-        ),
+        checks={
+            "led": ["election-safety", "convergence"],
+            "progress": ["convergence"],
+            "stateless": ["same-states"],
+        }.get(KIND, []),
         faults=stampede.Faults(crashes=1, restarts=False),
         progress=WORDS[0] if WORDS else "connected-majority",
     )

@@ -29,6 +29,11 @@ def test_a_correct_server_keeps_both_guarantees():
     assert code == 0 and "lone request" not in said and "never checked" not in said, said
 
 
+def test_same_states_without_its_reports_is_no_pass():
+    code, said = hunt(python("assumes.py", "stateless"), "--replicas=3", runs=12)
+    assert code == 5 and "both `committed` and their state" in said, said
+
+
 def assumptions(node, *options):
     code, said = hunt(node, "--replicas=3", "--format=json", *options, runs=300)
     assert code == 1, said

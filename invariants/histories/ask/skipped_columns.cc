@@ -237,7 +237,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
       if (is_only_of_swaps) continue;
     }
     if (!survey.HasWordsOfStatuses() &&
-        (NamesServers(column) || NamesKeySpace(column) ||
+        ((has_status && NamesServers(column)) || NamesKeySpace(column) ||
          (passes && survey.answer_words.size() > 1 && !IsNamedLikeStatus(column))))
       continue;
     std::set<std::string> ok = WordsForSuccess(survey, column);

@@ -36,12 +36,15 @@ class Experiments {
     }
     if (PassesWithChanged<scenario::Inject>(
             [](auto& inject) { return std::exchange(inject.lasts, false); })) {
-      return "It needs a fault that never heals. Hunt with --no-faults lasting if your system "
-             "promises progress only after all faults have healed.";
+      return "It needs a fault that never heals. Hunt with --no-faults lasting" +
+             Hint("", ", or declare whole-network in {progress},") +
+             " if your system promises progress only after all faults have healed.";
     }
     if (PassesWithChanged<scenario::Crash>([this](auto& crash) { return Restarts(crash); })) {
-      return "It needs a node that never restarts. Hunt with --no-faults crash if your system "
-             "promises progress only when all its nodes are up.";
+      return "It needs a node that never restarts. Hunt with --no-faults crash, or allow 0 crashes "
+             "in " +
+             Hint("Budget", "{faults}") +
+             ", if your system promises progress only when all its nodes are up.";
     }
     return "";
   }

@@ -150,6 +150,12 @@ class HuntCaveats {
         Add(CaveatKind::kIdleCheck, {count.check, count.unit},
             {"Try more runs, or inspect the responses in one run with `replay`."});
         AcceptIf(count.runs_on == 1);  // faults prevent every successful cas in one run of twenty
+      } else if (count.check == "same-states") {  // nothing but a declaration turns it on
+        Add(CaveatKind::kIdleCheck, {count.check, count.unit},
+            {"Nodes must report both `committed` and their state (docs/node-reports.md)."});
+        constexpr std::uint64_t kFew = 10;
+        AcceptIf(count.runs_on < kFew || demands_.is_partial);
+        continue;
       } else if (count.required) {
         Add(CaveatKind::kUnaskedCheck, {count.check},
             {demands_.has_fewer_faults ? "It may apply only under a fault that is switched off. "
