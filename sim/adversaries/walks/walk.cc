@@ -51,7 +51,14 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
   // Each choice has a moment of its own, so a scenario names it by its time.
   until_ = world.now() + kMoment;
   constexpr int kMostIdle = 24;
-  if (world.steps() >= last_step_ || idle_ > kMostIdle) {
+  // Steps scan the messages that wait, and most of those never arrive. So a walk that goes on for
+  // --events steps would take quadratic time if it did not end when they have piled up.
+  constexpr std::uint64_t kUsualSteps = 2'000;
+  constexpr std::size_t kMaxWaitingPerReplica = 64;
+  const bool has_backlog =
+      shape.exact_events && world.steps() > kUsualSteps &&
+      world.network().held() + ready_.size() > kMaxWaitingPerReplica * roles_.size();
+  if (world.steps() >= last_step_ || idle_ > kMostIdle || has_backlog) {
     run.Do(HealAll{});
   } else if (const std::optional<Leap> leap = std::exchange(leap_, std::nullopt)) {
     const TimerState& timer = world.timers().at(leap->timer.place);
