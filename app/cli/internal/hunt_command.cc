@@ -70,6 +70,7 @@ struct HuntOptions {
   bool whole_findings = false;
   bool expect_finding = false;
   bool no_shrink = false;
+  std::optional<std::uint64_t> repeat_every;
   bool check_determinism = false;
   bool serve_repetitions = false;
   ChildOptions children;
@@ -110,7 +111,9 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   plan.keep_going |= is_shard;
   plan.most_findings =
       options.most_findings == 0 || is_shard ? ~std::size_t{0} : options.most_findings;
-  if (options.check_determinism) plan.repeat_every = 1;
+  if (options.check_determinism) options.repeat_every = 1;
+  plan.repeat_every = options.repeat_every.value_or(HuntPlan::kRepeatEvery);
+  plan.repeat_rate_falls = !options.repeat_every.has_value();
   plan.first = part.from;
   plan.runs = part.size();
   if (!options.time.empty() || options.runs.empty()) {
@@ -755,9 +758,10 @@ void AddVerdict(Subcommand& command, HuntOptions& options) {
   command.AddFlag("--exit-zero", options.exit_zero,
                   "Exit with 0 even if there are violations, so that a scheduler does not treat "
                   "the job as failed");
-  command.Add("--repeat-every", options.plan.repeat_every,
+  command.Add("--repeat-every", options.repeat_every,
               "Repeat the first run and one in N of the others, in the same and in a second "
-              "process, to check that the protocol is deterministic. 0: repeat none");
+              "process, to check that the protocol is deterministic. 0: repeat none. "
+              "Default: 50, rising to 500 between run 1000 and run 5000");
   command.AddFlag("--check-determinism", options.check_determinism,
                   "Repeat every run, like --repeat-every 1");
   command.AddHiddenFlag(kServeRepetitions, options.serve_repetitions);

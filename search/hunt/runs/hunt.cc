@@ -69,6 +69,9 @@ bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
     return run == (plan.begins_with_load && plan.repeat_every > 1 ? 1 : 0);
   // One run of each block, at a varying position, because jobs take runs in turns.
   const std::uint64_t block = run / plan.repeat_every;
+  // Most nondeterminism shows in the first repetitions, and a long hunt still makes thousands.
+  if (plan.repeat_rate_falls && block % std::clamp<std::uint64_t>(block / 10, 1, 10) != 0)
+    return false;
   return run % plan.repeat_every ==
          Below(Draw(SubKey(plan.seed, "repeated runs"), block), plan.repeat_every);
 }

@@ -61,6 +61,8 @@ struct HuntPlan {
   // Optional. Whether a baseline has the failure of this run too. Such a run is no finding, and is
   // only counted in the notes of the totals. Called in the jobs.
   std::function<bool(const RunOutcome&)> is_old = {};
+  // Later runs are repeated less often, down to a tenth of the rate of `repeat_every`.
+  bool repeat_rate_falls = false;
 
   RunRanges ToMake() const;
   std::uint64_t SeedOf(std::uint64_t run) const;

@@ -152,6 +152,14 @@ TEST(Hunt, RepeatsTheFirstRunAndOneOfEachBlock) {
   EXPECT_EQ(RepeatedRuns(plan, 200).size(), 0u);
 }
 
+TEST(Hunt, TheRateOfRepetitionsFallsToATenth) {
+  const HuntPlan steady{.seed = kHuntSeed};
+  const HuntPlan falling{.seed = kHuntSeed, .repeat_rate_falls = true};
+  EXPECT_EQ(RepeatedRuns(falling, 1000), RepeatedRuns(steady, 1000));
+  EXPECT_EQ(RepeatedRuns(falling, 1500).size(), 25u);
+  EXPECT_EQ(RepeatedRuns(falling, 55'000).size() - RepeatedRuns(falling, 5000).size(), 100u);
+}
+
 // The later workers, which repeat runs, leave another state.
 HuntResult HuntUnsoundly(const HuntPlan& plan, std::vector<std::uint64_t> failing) {
   const std::atomic<bool> stop{false};
