@@ -24,10 +24,10 @@ static void Add(Replica& self, const ProtocolName::Request& entry) {
   self.latest[entry.client] = {entry.request, ""};
 }
 
-// Writes the log. The node's later messages are held back until the log is on disk.
-static void Persist(Replica& self, Effects& out) {
-  out.Write({self.log});
-  out.Sync(++self.syncs);
+// Also appends the entry on disk. Writing the whole log instead would slow hunts as it grows.
+static void AddAndWrite(Replica& self, const ProtocolName::Request& entry, Effects& out) {
+  Add(self, entry);
+  out.Append(&ProtocolName::Durable::log, entry);
 }
 
 static void ExecuteUpTo(std::uint64_t committed, const Context& context, Replica& self,
@@ -69,7 +69,7 @@ static void Resend(const Context& context, Replica& self, Effects& out) {
 
 // After a restart, the backups' acknowledgements tell the primary which entries are committed.
 void ProtocolName::OnStart(const Context& context, Replica& self, const Boot& boot, Effects& out) {
-  for (const Request& entry : boot.disk.log) Add(self, entry);
+  for (std::uint64_t n = 1; n <= boot.disk.log.size(); ++n) Add(self, boot.disk.log.At(n));
   if (!IsPrimary(context)) return;
   Resend(context, self, out);
   Commit(context, self, out);  // a primary without backups commits at once
@@ -85,8 +85,8 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId clien
     if (request.request == number && executed) out.Send(client, Reply{request.client, number, sum});
     if (request.request <= number) return;
   }
-  Add(self, request);
-  Persist(self, out);
+  AddAndWrite(self, request, out);
+  out.Sync(++self.syncs);  // later messages are held back until the entry is on disk
   for (const NodeId backup : context.all_replicas()) {
     if (backup != context.self) SendFrom(self.log.size() - 1, backup, self, out);
   }
@@ -101,8 +101,9 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId prima
     return out.Send(primary, Appended{self.log.size()});
   }
   const std::uint64_t known = gap ? 0 : self.log.size() - append.after;
-  for (std::uint64_t i = known; i < append.entries.size(); ++i) Add(self, append.entries[i]);
-  if (known < append.entries.size()) Persist(self, out);
+  for (std::uint64_t i = known; i < append.entries.size(); ++i)
+    AddAndWrite(self, append.entries[i], out);
+  if (known < append.entries.size()) out.Sync(++self.syncs);
   ExecuteUpTo(std::min<std::uint64_t>(append.committed, self.log.size()), context, self, out);
   out.Send(primary, Appended{self.log.size()});
 }

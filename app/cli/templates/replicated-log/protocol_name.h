@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/disk.h"
 #include "stampede/core/protocol.h"
 
 struct ProtocolName {
@@ -72,7 +73,7 @@ struct ProtocolName {
   }
 
   struct Durable {
-    std::vector<Request> log;
+    stampede::DiskLog<Request> log;
     STAMPEDE_FIELDS(Durable, log)
   };
   // The latest request of a client in the log.
