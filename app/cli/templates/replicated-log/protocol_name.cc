@@ -54,9 +54,13 @@ static void Commit(const Context& context, Replica& self, Effects& out) {
   ExecuteUpTo(lengths[static_cast<std::size_t>(majority) - 1], context, self, out);
 }
 
+// Without a limit, the messages to a backup that is down would grow with the log.
+constexpr std::uint64_t kMaxEntriesPerAppend = 32;
+
 static void SendFrom(std::uint64_t after, NodeId backup, const Replica& self, Effects& out) {
   const auto first = self.log.begin() + static_cast<std::ptrdiff_t>(after);
-  out.Send(backup, ProtocolName::Append{after, {first, self.log.end()}, self.executed});
+  const auto count = std::min<std::ptrdiff_t>(self.log.end() - first, kMaxEntriesPerAppend);
+  out.Send(backup, ProtocolName::Append{after, {first, first + count}, self.executed});
 }
 
 // Sends each backup the entries that it has not acknowledged, and the commit number.
@@ -111,6 +115,9 @@ void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId prima
 void ProtocolName::OnMessage(const Context& context, Replica& self, NodeId backup,
                              const Appended& appended, Effects& out) {
   std::uint64_t& held = self.held[backup];
+  // A backup that is far behind gets its next entries at once.
+  if (appended.last > held && appended.last + kMaxEntriesPerAppend < self.log.size())
+    SendFrom(appended.last, backup, self, out);
   held = std::max(held, appended.last);
   Commit(context, self, out);
 }
