@@ -45,6 +45,9 @@ class Follows(stampede.Node):
             self.env.report(
                 term=1, leading=self.env.id == 0 and KIND == "led", committed=self.count
             )
+        if KIND == "diverges":
+            is_wrong = self.env.id == 1 and self.count == 2
+            self.env.report(committed=self.count, data=self.count + is_wrong)
 
     def on_message(self, message):
         if KIND == "order":
@@ -74,6 +77,7 @@ else:
             "led": ["election-safety", "convergence"],
             "progress": ["convergence"],
             "stateless": ["same-states"],
+            "diverges": ["same-states"],
         }.get(KIND, []),
         faults=stampede.Faults(crashes=1, restarts=False),
         progress=WORDS[0] if WORDS else "connected-majority",

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from conftest import count, hunt, python
+from conftest import count, hunt, python, stampede
 
 DEFECTS = {
     "never-flushes": ("lone-requests", "did not reply to a lone request"),
@@ -32,6 +32,19 @@ def test_a_correct_server_keeps_both_guarantees():
 def test_same_states_without_its_reports_is_no_pass():
     code, said = hunt(python("assumes.py", "stateless"), "--replicas=3", runs=12)
     assert code == 5 and "both `committed` and their state" in said, said
+
+
+def test_states_are_not_shown_as_different_if_one_node_has_moved_on(tmp_path):
+    def said_after(wait):
+        steps = [{"hold": "Count#2 r0->r1"}, {"at": wait, "deliver": "Count#2 r0->r1"}]
+        scenario = {"version": 3, "protocol": "t", "cluster": {"replicas": 2}, "steps": steps}
+        (tmp_path / "s.json").write_text(json.dumps(scenario | {"expect": "pass"}))
+        code, said = stampede("run", tmp_path / "s.json", node=python("assumes.py", "diverges"))
+        assert code == 1 and "the state of r1 after 2 entries" in said, said
+        return said
+
+    assert "differ in: data 3 | 2" in said_after("60ms")
+    assert "differ in" not in said_after("100.01ms")
 
 
 def assumptions(node, *options):

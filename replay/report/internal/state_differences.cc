@@ -92,6 +92,10 @@ std::vector<std::string> ShowDifferences(const Violation& violation, std::vector
   std::erase_if(named, [](NodeId node) { return node.is_client(); });
   if (violation.invariant == kConvergenceName) named = PairThatDisagrees(run, hides_state);
   if (named.size() != 2) return {};
+  // It compares states at one index. A node that has moved on no longer has the state that
+  // differed.
+  const auto committed = [&](NodeId node) { return run.summaries()[node.index()].committed; };
+  if (violation.invariant == "same-states" && committed(named[0]) != committed(named[1])) return {};
   const std::vector<Change> all = DifferencesOf(named[0], named[1], run, hides_state);
   const auto show = [](const std::string& json) {
     return json.empty() ? "none" : stampede::internal::Clipped(PlainValue(json), kMaxValue);
