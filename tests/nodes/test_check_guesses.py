@@ -3,6 +3,7 @@
 import json
 import random
 import re
+import shlex
 
 import pytest
 from test_check_logs import follow, readings
@@ -80,6 +81,33 @@ def test_a_client_with_several_open_calls_keeps_its_ties(tmp_path):
     file.write_text(rows + "1,read,2,6,9\n1,read,2,7,8\n")
     code, said = stampede("check", file)
     assert code == 0 and "ties decide" in said
+
+
+@pytest.mark.parametrize(
+    ("rows", "warning", "code"),
+    [
+        ("1,put,b,1,1,2 1,put,b,2,5,5 1,get,b,1,5,5", "depends on a tie", 1),
+        ("1,put,b,1,1,2 1,put,b,2,4,5 2,get,b,1,5,5", "ties decide", 0),
+        ("1,put,b,1,1,2 1,put,c,2,3,4 2,get,b,1,5,6", "part of the key", 1),
+        ("1,put,b,1,1,2 1,put,b,2,2,4 2,get,b,2,5,6", "", 0),
+    ],
+)
+def test_a_conversion_hides_no_guess(tmp_path, rows, warning, code):
+    log, converted = tmp_path / "log.csv", tmp_path / "log.jsonl"
+    log.write_text("client,op,bucket,value,start,end,key\n" + ",k\n".join([*rows.split(), ""]))
+    status, said = stampede("check", log, "--convert", converted)
+    assert status == 0 and warning in said and bool(said.strip()) == bool(warning), said
+    assert stampede("check", converted)[0] == code
+
+
+def test_a_violation_says_if_a_part_of_the_key_may_move_it(tmp_path):
+    rows = ["put,b,1", "put,c,2", "get,b,1", "put,c,3", "get,c,2"]
+    text = "".join(f"{row},k,{2 * i},{2 * i + 1}\n" for i, row in enumerate(rows))
+    (tmp_path / "log.csv").write_text("op,bucket,value,key,start,end\n" + text)
+    code, said = stampede("check", tmp_path / "log.csv")
+    assert code == 1 and "explains line 4" in said, said
+    flags = re.search(r"in other lines. Then give (.*)", said)[1]
+    assert "explains line 6" in stampede("check", tmp_path / "log.csv", *shlex.split(flags))[1]
 
 
 @pytest.mark.parametrize("model", ["queue", "unordered-queue"])

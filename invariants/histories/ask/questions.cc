@@ -112,7 +112,10 @@ class Questioner {
                     "reads found nothing",
                     [](ReadOptions& its) { its.columns["NAME"] = ColumnMeaning::kOutput; })}};
     }
-    return (result ? *result : TryReadings(options_, guesses_.words, first_.verdict)).inquiry;
+    Inquiry last =
+        (result ? *result : TryReadings(options_, guesses_.words, first_.verdict)).inquiry;
+    if (first_.verdict == Verdict::kViolation) NoteKeyParts(key_parts, last);
+    return last;
   }
 
  private:
@@ -202,6 +205,21 @@ class Questioner {
     return {{"The verdict depends on whether the columns " + ListOf(names, " and ", names.size()) +
              " are parts of the key."},
             {skips, joins}};
+  }
+
+  // The verdict stands either way, but the lines that show it may be those of two different keys.
+  void NoteKeyParts(const std::vector<ColumnRole>& parts, Inquiry& inquiry) const {
+    for (const ColumnRole& part : parts) {
+      ReadOptions joined = options_;
+      Name(part, joined);
+      if (VerdictOf(joined) != Verdict::kViolation) continue;
+      std::string& note = inquiry.notes.emplace_back(
+          "if the column '" + part.column +
+          "' is a part of the key, the history fails too, but perhaps in other lines. Then give");
+      for (const auto& [column, meaning] : joined.columns) {
+        if (!options_.columns.contains(column)) note += " " + Advice("--column", column, "key");
+      }
+    }
   }
 
   // Whether the word may be how the client says that a read found nothing. Another word is likelier

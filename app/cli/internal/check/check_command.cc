@@ -221,7 +221,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
            "How to print the result, whatever --format says; json has one line for each file")
       .OneOf({"text", "json"});
   command.Add("--convert", options->convert,
-              "Write the history to this file in Stampede's own format, and check nothing");
+              "Write the history to this file in Stampede's own format, and give no verdict. Warns "
+              "if a guess would decide it");
   if (own_type == nullptr) {
     command
         .Add("--consistency", options->consistency,

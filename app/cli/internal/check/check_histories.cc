@@ -204,17 +204,6 @@ int ExitCodeOfVerdict(Verdict verdict) {
   return kUndecided;
 }
 
-int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
-                   const std::string& to) {
-  const std::string text = HistoryToText(recorded);
-  if (to == "-") {
-    std::cout << text;
-    return kNothingFound;
-  }
-  const auto status = WriteFile(to, text);
-  return status.ok() ? kNothingFound : RefuseInput(status, name);
-}
-
 // One reading of a file, and its check. `judged.file` has no operations if it has transactions.
 struct Checked {
   absl::StatusOr<internal::Interpretation> judged;
@@ -281,6 +270,45 @@ Checked CheckReading(const std::string& name, std::string_view text, const Check
   return {internal::Interpretation{*std::move(recorded), verdict}, std::move(report)};
 }
 
+// A converted file has neither times nor skipped columns, so its check cannot tell that a guess has
+// decided the verdict. This warns of such guesses, and returns the order of ties that `check` uses.
+std::optional<std::uint32_t> WarnOfGuesses(const std::string& name, std::string_view text,
+                                           const CheckOptions& options, ReadOptions read) {
+  CheckSettings settings = options.check;
+  const auto end =
+      std::chrono::steady_clock::now() + options.most_time.value_or(std::chrono::seconds(10));
+  settings.must_stop = [end] { return std::chrono::steady_clock::now() >= end; };
+  const auto judge = [&](const ReadOptions& other) {
+    return CheckReading(name, text, options, other, settings, /*is_trial=*/true).judged;
+  };
+  const auto warn = [&](const std::string& warning) { LogError(name + ": warning: " + warning); };
+  read.assumed.emplace();
+  const auto first = judge(read);
+  const internal::Inquiry inquiry = internal::Inquire(text, read, first, judge);
+  for (const std::string& question : inquiry.questions)
+    warn(question + " The converted file has a guess: check the log itself to see the choices.");
+  if (!first.ok()) return std::nullopt;
+  if (first->verdict == Verdict::kUnknown)
+    warn("it was not decided whether equal times or skipped columns change the verdict");
+  if (first->verdict != Verdict::kOk || options.read.order == HistoryOrder::kTime)
+    return std::nullopt;
+  const internal::TieReading ties = internal::SettleTies(
+      read, first->file, settings.level == consistency::Level::kLinearizable, judge);
+  if (!ties.note.empty()) warn(ties.note);
+  return ties.order;
+}
+
+int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
+                   const std::string& to) {
+  const std::string text = HistoryToText(recorded);
+  if (to == "-") {
+    std::cout << text;
+    return kNothingFound;
+  }
+  const auto status = WriteFile(to, text);
+  return status.ok() ? kNothingFound : RefuseInput(status, name);
+}
+
 // Prints the result, writes the page, and returns the exit code. REQUIRES: `checked.judged` is ok.
 int ReportCheck(const std::string& name, const Checked& checked, const CheckOptions& options,
                 bool brief) {
@@ -344,10 +372,14 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
   if (options.merge && input.files.size() > 1)
     read.order = read.order.value_or(HistoryOrder::kTime);
   if (!options.convert.empty()) {
-    const auto recorded = ReadHistory(text, read);
+    auto recorded = ReadHistory(text, read);
     if (options.isolation.has_value() || absl::IsUnimplemented(recorded.status()))
       return unreadable(absl::InvalidArgumentError(
           "--convert does not support histories whose isolation is checked"));
+    if (recorded.ok() && (recorded->guesses.ties > 0 || !recorded->guesses.columns.empty())) {
+      read.tie_order = WarnOfGuesses(input.name, text, options, read);
+      if (read.tie_order.has_value()) recorded = ReadHistory(text, read);
+    }
     return recorded.ok() ? ConvertHistory(input.name, *recorded, options.convert)
                          : unreadable(recorded.status());
   }
