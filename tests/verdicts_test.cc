@@ -204,7 +204,7 @@ TEST(Verdicts, AnInvariantThatSawNoAnswerHasCheckedNothing) {
 }
 
 TEST(Verdicts, AHuntThatFinishedNoRunIsUndecided) {
-  const std::string hunt = "hunt --events 1000000000 --for 100ms --jobs 1";
+  const std::string hunt = "hunt --strategy swarm --events 1000000000 --for 100ms --jobs 1";
   EXPECT_THAT(Stampede(hunt), Ends(4, "No run finished"));
   EXPECT_THAT(Stampede(hunt + " --format junit"), Ends(4, "<failure"));
   EXPECT_THAT(Stampede(hunt + " --format json"), Ends(4, R"("exit_code":4)"));

@@ -207,7 +207,10 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
       {"recovery-hangs", "convergence", "is still recovering"},
       {"disk", ""},
       {"disk-needs-a-peer", "some node stays up"},
-      {"log", "", IsExternal() ? "" : "(docs/node-reports.md): log-agreement or same-commands"},
+      {"log", "",
+       IsExternal()             ? ""
+       : GetParam() == "hosted" ? "same-commands had nothing to check"
+                                : "(docs/node-reports.md): log-agreement or same-commands"},
       {"log-asks-once", "convergence", "is still behind, with 0 committed"},
       {"voters", "", "did not have to converge"},
       {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},

@@ -101,13 +101,14 @@ Played RunProbe(const std::vector<const char*>& words) {
   return {code, testing::internal::GetCapturedStdout(), std::string(TheNotes().text())};
 }
 
+// Without "stops_midway", a second run would try the file's ending, and write its notes too.
 Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"})",
             int replicas = 1, std::uint64_t seed = 0, bool in_process = false) {
   const std::string file = Folder() + ".json";
-  std::ofstream(file) << absl::StrCat(R"({"protocol": "probe", "entropy": )", seed,
-                                      R"(, "cluster": {"clients": 0, "replicas": )", replicas,
-                                      R"(}, "options": {"does": ")", does, R"(", "seed": )", seed,
-                                      R"(}, "expect": "pass", "steps": [)", steps, "]}");
+  std::ofstream(file) << absl::StrCat(
+      R"({"protocol": "probe", "entropy": )", seed, R"(, "cluster": {"clients": 0, "replicas": )",
+      replicas, R"(}, "options": {"does": ")", does, R"(", "seed": )", seed,
+      R"(}, "expect": "pass", "stops_midway": true, "steps": [)", steps, "]}");
   if (in_process) return RunProbe({"probe", "run", file.c_str(), "--in-process"});
   return RunProbe({"probe", "run", file.c_str()});
 }
