@@ -63,8 +63,9 @@ def test_responses_after_the_last_step_count(run):  # noqa: F811
 
 def test_a_hunt_from_a_file_begins_before_its_ending(run, tmp_path):  # noqa: F811
     run([SPLIT, PUT, DONE, HEAL])
-    said = stampede("hunt", "s.json", "--runs=20", "--format=json", cwd=tmp_path)[1]
-    assert sum(one["runs"] for one in json.loads(said)["hunt"]["faults"].values()) > 20
+    said = stampede("hunt", "s.json", "--runs=20", "--seed=1", "--format=json", cwd=tmp_path)[1]
+    hunt = json.loads(said[said.index("{") :])["hunt"]
+    assert sum(one["runs"] for one in hunt["faults"].values()) > 20
 
 
 def test_a_never_ends_with_the_file(run):  # noqa: F811
