@@ -28,10 +28,12 @@ struct HostedNodes;
 }  // namespace stampede::reporting
 
 // Variables, so that one build runs with and without guarantees.
+// NOLINTBEGIN(readability-identifier-naming): the name is that of the primary template
 template <>
 stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::Pure> = {};
 template <>
 stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::HostedNodes> = {};
+// NOLINTEND(readability-identifier-naming)
 
 namespace stampede::reporting {
 namespace {
