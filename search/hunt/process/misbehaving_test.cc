@@ -67,14 +67,14 @@ class MisbehavingTest : public testing::TestWithParam<Case> {
 
 TEST_P(MisbehavingTest, IsAFindingWithItsSeedAndItsStory) {
   const Case& test = GetParam();
-  const Result one = Command(Hunt(" --jobs 1"));
+  // With only a time limit, the length of a storm's scenario would depend on the machine's speed.
+  const std::string limit = test.defect == "floods" ? " --shrink-runs 1" : "";
+  const Result one = Command(Hunt(" --jobs 1" + limit));
   EXPECT_EQ(one.code, test.code) << one.out << one.err;
   EXPECT_THAT(one.out, HasSubstr("VIOLATION " + std::string(test.violation)));
   EXPECT_THAT(one.out, HasSubstr(std::string(test.says)));
   EXPECT_THAT(one.out, HasSubstr("replay "));
-  // A long scenario is counted, not printed.
-  EXPECT_THAT(one.out,
-              HasSubstr(test.defect == "floods" ? "Its scenario has" : "scenario that fails like"));
+  EXPECT_THAT(one.out, HasSubstr("scenario that fails like"));
 }
 
 TEST_P(MisbehavingTest, IsTheSameFindingOnTwoJobs) {
