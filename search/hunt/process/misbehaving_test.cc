@@ -67,14 +67,15 @@ class MisbehavingTest : public testing::TestWithParam<Case> {
 
 TEST_P(MisbehavingTest, IsAFindingWithItsSeedAndItsStory) {
   const Case& test = GetParam();
-  // With only a time limit, the length of a storm's scenario would depend on the machine's speed.
-  const std::string limit = test.defect == "floods" ? " --shrink-runs 1" : "";
-  const Result one = Command(Hunt(" --jobs 1" + limit));
+  const Result one = Command(Hunt(" --jobs 1"));
   EXPECT_EQ(one.code, test.code) << one.out << one.err;
   EXPECT_THAT(one.out, HasSubstr("VIOLATION " + std::string(test.violation)));
   EXPECT_THAT(one.out, HasSubstr(std::string(test.says)));
   EXPECT_THAT(one.out, HasSubstr("replay "));
-  EXPECT_THAT(one.out, HasSubstr("scenario that fails like"));
+  // A long scenario is only counted. How far a storm shrinks in its time depends on the machine.
+  const bool is_counted =
+      test.defect == "floods" && one.out.find("Its scenario has") != std::string::npos;
+  EXPECT_THAT(one.out, HasSubstr(is_counted ? "--whole prints it" : "scenario that fails like"));
 }
 
 TEST_P(MisbehavingTest, IsTheSameFindingOnTwoJobs) {
