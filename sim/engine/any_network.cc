@@ -17,6 +17,7 @@ void AnyNetwork::Start(const NodeSlots& slots, std::size_t types, const NetworkO
   envelopes_.clear();
   first_free_ = kNone;
   held_.clear();
+  held_to_.clear();
   in_flight_ = 0;
   if (options.ordered) connections_.Start(slots.nodes());
 }
@@ -24,12 +25,21 @@ void AnyNetwork::Start(const NodeSlots& slots, std::size_t types, const NetworkO
 void AnyNetwork::AddEnvelope() {
   first_free_ = static_cast<std::uint32_t>(envelopes_.size());
   envelopes_.emplace_back().body = first_free_;
+  if (first_free_ % 64 == 0) held_to_.resize(held_to_.size() + slots_.nodes());
+}
+
+void AnyNetwork::IndexAsHeld(std::uint32_t index, bool held) {
+  std::uint64_t& word = held_to_[index / 64 * slots_.nodes() + envelopes_[index].receiver];
+  const std::uint64_t bit = std::uint64_t{1} << index % 64;
+  word = held ? word | bit : word & ~bit;
 }
 
 std::uint32_t AnyNetwork::Enclose(const MessageName& name, std::uint64_t step, bool held) {
   const std::uint32_t index = Enclose(name, name.Packed(), slots_.SlotOf(name.to), step);
   envelopes_[index].held = held;
-  if (held) held_.push_back(index);
+  if (!held) return index;
+  held_.push_back(index);
+  IndexAsHeld(index, true);
   return index;
 }
 
@@ -81,6 +91,7 @@ void AnyNetwork::TakeOut(std::uint32_t index) {
   envelopes_[index].in_flight = false;
   if (!envelopes_[index].held) return;
   held_.erase(std::find(held_.rbegin(), held_.rend(), index).base() - 1);
+  IndexAsHeld(index, false);
   Free(index);
 }
 
@@ -133,6 +144,7 @@ void AnyNetwork::Release(std::uint32_t index, Time now, EventQueue& queue) {
 
 void AnyNetwork::SendOff(std::uint32_t index, Time now, EventQueue& queue) {
   envelopes_[index].held = false;
+  IndexAsHeld(index, false);
   Time arrival = now + options_.latency_min;
   if (options_.ordered) {
     Connections::Link& link = LinkOf(envelopes_[index].name);

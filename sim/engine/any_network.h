@@ -11,6 +11,7 @@
 #ifndef STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 #define STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -153,6 +154,20 @@ class AnyNetwork {
     }
   }
 
+  // Calls visit(name, step that sent it) for the held messages among those, that go to `to`.
+  template <class F>
+  void ForEachHeldTo(NodeId to, F&& visit) const {
+    const std::size_t receiver = slots_.SlotOf(to);
+    for (std::size_t word = receiver, first = 0; word < held_to_.size();
+         word += slots_.nodes(), first += 64) {
+      for (std::uint64_t bits = held_to_[word]; bits != 0; bits &= bits - 1) {
+        const Envelope& envelope =
+            envelopes_[first + static_cast<std::size_t>(std::countr_zero(bits))];
+        visit(envelope.name, envelope.sent_in_step);
+      }
+    }
+  }
+
   // How many messages of this type `from` has sent to `to`, whatever became of them.
   std::uint32_t CountSent(NodeId from, NodeId to, std::size_t type) const {
     return sends_.Count(slots_.SlotOf(from), slots_.SlotOf(to), type);
@@ -195,6 +210,7 @@ class AnyNetwork {
     return index;
   }
   std::uint32_t Enclose(const MessageName& name, std::uint64_t step, bool held);
+  void IndexAsHeld(std::uint32_t index, bool held);
   bool IsLostByChance(const MessageName& name, const FaultState& faults,
                       const EventQueue& queue) const;
   void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer, EventQueue& queue);
@@ -225,6 +241,8 @@ class AnyNetwork {
   std::vector<Envelope> envelopes_;
   std::uint32_t first_free_ = kNone;
   std::vector<std::uint32_t> held_;  // in the order in which they were held
+  // For each 64 envelopes, a word for each receiver: its bits are the held ones.
+  std::vector<std::uint64_t> held_to_;
   std::size_t in_flight_ = 0;
   Connections connections_;  // of an ordered network
 };

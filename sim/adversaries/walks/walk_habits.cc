@@ -41,9 +41,8 @@ void Walk::GiveOldAnswers(const AnyWorld& world) {
   const NodeId node = world.latest_node();
   const bool takes_newest = Flip(kMillion / 2);
   std::vector<Ready> old;  // one for each sender
-  world.network().ForEachInFlight([&](const MessageName& message, bool held, std::uint64_t step) {
-    if (message.to != node || !held || message.from.is_client() ||
-        (answers_[sends.type] >> message.type % 64 & 1) == 0 ||
+  world.network().ForEachHeldTo(node, [&](const MessageName& message, std::uint64_t step) {
+    if (message.from.is_client() || (answers_[sends.type] >> message.type % 64 & 1) == 0 ||
         (style_.old_from_outside && circle_.Contains(message.from))) {
       return;
     }
