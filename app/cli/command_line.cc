@@ -54,7 +54,7 @@ int Do(const CommandWork& work, const Arguments& arguments) {
     if (!(*work.chosen)->protocol->is_optimized()) {
       LogInfo(
           "the protocol was compiled without optimization, so runs are many times slower: build "
-          "with -DCMAKE_BUILD_TYPE=Release");
+          "with -DCMAKE_BUILD_TYPE=Release, and without STAMPEDE_QUICK_BUILD");
     }
   }
   return work.run();

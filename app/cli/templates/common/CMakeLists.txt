@@ -1,4 +1,12 @@
 cmake_minimum_required(VERSION 3.25)
+
+# The quick build is quickest with clang.
+if(STAMPEDE_QUICK_BUILD AND NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX})
+  find_program(CLANG clang++)
+  if(CLANG)
+    set(CMAKE_CXX_COMPILER ${CLANG} CACHE FILEPATH "The C++ compiler")
+  endif()
+endif()
 project(protocol_name LANGUAGES CXX)
 
 # A hunt executes thousands of runs, so use an optimized build by default.
