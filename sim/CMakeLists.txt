@@ -23,7 +23,7 @@ stampede_library(sim
     faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h faults/fault_table.h
     faults/faults.h faults/patterns.h faults/profile.h faults/spare.h faults/stalls.h faults/struck_by.h
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
-    typed/protocol_options.h typed/saboteur.h typed/spoil.h typed/workload.h
+    typed/protocol_options.h typed/record_size.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
     names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
     adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc
@@ -51,6 +51,7 @@ stampede_test(sim_test
   SOURCES
     barrier_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
     ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
-    adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc workload_test.cc world_test.cc
+    adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc typed/record_size_test.cc
+    workload_test.cc world_test.cc
   DEPENDS
     stampede::sim)

@@ -90,6 +90,8 @@ enum class CaveatKind : std::uint8_t {
   kLoneRequest,
   kUndeclared,
   kUncheckedGuarantee,
+  // Of speed.
+  kGrowingRecord,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -106,7 +108,8 @@ constexpr auto EnumNames(CaveatKind) {
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
                "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
                "other-version", "recovering-limits-faults", "voters-limit-faults", "non-voters",
-               "shared-term", "lone-request", "undeclared", "unchecked-guarantee");
+               "shared-term", "lone-request", "undeclared", "unchecked-guarantee",
+               "growing-record");
 }
 
 }  // namespace stampede::internal

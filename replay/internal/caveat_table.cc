@@ -223,6 +223,10 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kUncheckedGuarantee, "unchecked guarantee", kNothingFound,
      "These guarantees were never checked; docs/node-reports.md#guarantees says what each needs: $0.",
      "a guarantee was never checked"},
+    {CaveatKind::kGrowingRecord, "growing record", kNothingFound,
+     "Long runs are slow, because each Write hashes and copies a field of Durable that grows with "
+     "the run: $0. Make it a DiskLog or SharedMap, and write changes with Append or Put "
+     "(stampede/core/disk.h).", "", FromNotes::kListed},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

@@ -18,6 +18,7 @@ void AnyNodes::StartWith(const NodeSlots& slots, const RunSettings& settings, Ru
   faulty_ = settings.byzantine.replicas | twins_;
   liar_ = internal::Liar();
   restarted_.Clear();
+  record_growth_ = {};
   summaries_.assign(slots_.replicas, {});
   recovering_forbade_fault_ = voters_forbade_fault_ = false;
 }

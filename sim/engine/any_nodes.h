@@ -22,6 +22,7 @@
 #include "stampede/sim/observer.h"
 #include "stampede/sim/run_notes.h"
 #include "stampede/sim/run_options.h"
+#include "stampede/sim/typed/record_size.h"
 
 namespace stampede {
 
@@ -38,6 +39,7 @@ class AnyNodes {
     return !faulty_.empty() && !node.is_client() && faulty_.Contains(node);
   }
   const internal::Liar& liar() const { return liar_; }
+  std::string_view growing_field() const { return record_growth_.field(); }
   const ClusterLayout& layout() const { return layout_; }
   Turn& turn() { return turn_; }
   const Turn& turn() const { return turn_; }
@@ -155,6 +157,7 @@ class AnyNodes {
   ReplicaSet twins_;
   internal::Liar liar_;
   AnyCoverageCounter coverage_;
+  internal::RecordGrowth record_growth_;
 
  private:
   mutable bool recovering_forbade_fault_ = false;

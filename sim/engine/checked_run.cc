@@ -320,6 +320,7 @@ void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) 
   using internal::CaveatKind;
   const AnyNodes& nodes = world_->nodes();
   nodes.NoteForbiddenFaults(notes);
+  if (!nodes.growing_field().empty()) notes.Note(CaveatKind::kGrowingRecord, nodes.growing_field());
   const ReplicaSet running = world_->up() - nodes.faulty();
   if (is_complete && world_->healed() &&
       !internal::NewestVoters(nodes.summaries(), running).empty() &&

@@ -278,6 +278,7 @@ class ProtocolNodes final : public AnyNodes {
   void Write(std::size_t slot, std::uint32_t index) override {
     const auto* edit = effects_.edit(ItemOf(index));
     if (kKeepsNewerFields && edit == nullptr) disks_[slot].before_rollback.reset();
+    if (edit == nullptr) record_growth_.OnWrite(effects_.record(ItemOf(index)));
     edit != nullptr ? disks_[slot].writes.Edit(*edit)
                     : disks_[slot].writes.Write(std::move(effects_.record(ItemOf(index))));
   }
