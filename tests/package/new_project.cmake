@@ -94,6 +94,18 @@ if(NOT output MATCHES "100% tests passed, 0 tests failed out of 4")
   message(FATAL_ERROR "the tests with another scenario: ${output}")
 endif()
 
+# The quick build, with clang if that is installed, finds the same run.
+run(${CMAKE_COMMAND} -S ${project} -B ${project}/quick -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX} -DSTAMPEDE_QUICK_BUILD=ON)
+run(${CMAKE_COMMAND} --build ${project}/quick --target my_store)
+foreach(folder build quick)
+  execute_process(COMMAND ${project}/${folder}/my_store hunt --seed 1 --jobs 1 --no-shrink --defect ${DEFECT}
+                  WORKING_DIRECTORY ${work} OUTPUT_QUIET ERROR_VARIABLE errors)
+  string(REGEX MATCH "run [0-9]+ violates[^\n]*" found_by_${folder} "${errors}")
+endforeach()
+if(NOT found_by_build OR NOT found_by_quick STREQUAL found_by_build)
+  message(FATAL_ERROR "the usual build says '${found_by_build}', and the quick build '${found_by_quick}'")
+endif()
+
 if(EXISTS ${program}_explore)
   message(FATAL_ERROR "the search was built, though nobody asked for it")
 endif()
