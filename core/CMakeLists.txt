@@ -4,7 +4,7 @@ stampede_library(core PIC
     equal.h field_type.h fields.h fingerprint.h hash.h input.h keyed_random.h liveness_bound.h network.h
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h run_context.h
     run_position.h shared_map.h show.h time.h versions.h violation.h
-    groups/layout.h
+    calls/calls.h calls/object_store.h groups/layout.h
     internal/caveats.h internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h
     internal/faults/hits.h internal/node_language.h internal/system_call.h internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
@@ -43,6 +43,7 @@ set_property(TARGET stampede_json PROPERTY INTERFACE_LINK_LIBRARIES
 
 stampede_test(core_test
   SOURCES
+    calls/calls_test.cc calls/object_store_test.cc settings/defect_set_test.cc
     effects_test.cc internal/shared_rows_test.cc internal/visit_test.cc
     connectivity_test.cc field_types_test.cc fields_test.cc json_test.cc keyed_random_test.cc log/shared_log_test.cc
     groups/layout_test.cc internal/node_id_test.cc internal/same_bits_test.cc internal/shared_map_test.cc

@@ -60,6 +60,14 @@ struct FixedSettings {
   }
 };
 
+// The faults that an object store has in one step.
+struct StoreFaults {
+  bool errors_before = false;
+  bool errors_after = false;
+  bool throttling = false;
+  bool stale_lists = false;
+};
+
 // The data that a step may read besides its node's state and its input.
 template <class P>
 struct Context {
@@ -70,6 +78,7 @@ struct Context {
   const KnobSet<P>& knobs;
   const GroupSizes& group_sizes;
   std::uint32_t version = kVersionsOf<P>.newest;  // of this start of the node (core/versions.h)
+  StoreFaults store_faults = {};                  // only for core/calls/object_store.h
 
   Context(const Cluster<P>& cluster, NodeId id)
       : config(cluster.config),
@@ -87,7 +96,8 @@ struct Context {
         clients(other.clients),
         knobs(own_knobs),
         group_sizes(other.group_sizes),
-        version(other.version) {}
+        version(other.version),
+        store_faults(other.store_faults) {}
 
   // Whether this knob of P is on, for the whole run.
   bool IsOn(KnobOf<P> knob) const { return knobs.IsOn(knob); }

@@ -337,7 +337,8 @@ inline constexpr bool kWatchesLeaders = kBoundsLeaders<P> || requires {
 // Planted defects; optional
 //
 // enum class Defect, with EnumNames; its first name is "none"
-//     If P also defines Config, it needs a field `defect` of this type.
+//     If P also defines Config, it needs a field `defect` of this type, or of DefectSet<Defect> to
+//     plant several at once (core/defect.h).
 // static std::span<const DefectInfo> Defects()
 //     Describes each defect. Default: only their names.
 

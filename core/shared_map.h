@@ -39,17 +39,24 @@ class SharedMap {
   }
   // The value of `key`, or Value().
   Value Get(const Key& key) const {
-    const Value* value = Find(key);
-    return value == nullptr ? Value() : *value;
+    static_assert(internal::HasDefault<Value>,
+                  "Get needs Value(). A std::variant has no default if its first type has member "
+                  "initializers and is nested in the same struct. Use Find, or define the types "
+                  "outside of the protocol's struct");
+    if (const Value* value = Find(key)) return *value;
+    if constexpr (internal::HasDefault<Value>) return Value();
   }
 
   // There is no operator[]: the digest must follow every change.
   void Put(Key key, Value value) {
     const std::size_t before = size();
     if (before == 0) digest_ = 0;  // as after a move
-    value_type& row = rows_.Write(key);
-    if (size() == before) digest_ -= Fingerprint(row);
-    row = {std::move(key), std::move(value)};
+    // Value may have no default: see Get().
+    value_type& row = rows_.Write(key, [&] { return value_type(key, std::move(value)); });
+    if (size() == before) {
+      digest_ -= Fingerprint(row);
+      row = {std::move(key), std::move(value)};
+    }
     digest_ += Fingerprint(row);
   }
   // Returns whether the key was there.

@@ -9,6 +9,7 @@ stampede_library(sim
     adversaries/turns/long_runs.h adversaries/turns/loss_adversary.h adversaries/turns/operator.h
     adversaries/lossy_elections.h adversaries/turns/fault_pairs.h
     adversaries/turns/load_adversary.h adversaries/turns/server_faults.h adversaries/paced_adversary.h
+    adversaries/turns/straggler_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walks/walk.h adversaries/walks/walk_adversary.h
@@ -36,7 +37,7 @@ stampede_library(sim
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walks/walk.cc
     adversaries/walks/walk_adversary.cc adversaries/walks/walk_loose.cc adversaries/walks/walk_phases.cc adversaries/walks/walk_style.cc
-    adversaries/wrapping_adversary.cc
+    adversaries/store_faults.cc adversaries/turns/straggler_adversary.cc adversaries/wrapping_adversary.cc
     byzantine/liar.cc byzantine/options.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc

@@ -112,7 +112,7 @@ class Judged {
   static Moment MomentOf(const Observation<P>& seen) {
     Moment at{seen.step, seen.now, seen.world != nullptr, 0, seen.healed};
     if constexpr (requires { requires P::kSeesCopiesOfRequests; }) {
-      if (NetworkOf<P>() != Network::kOrdered)
+      if (NetworkOf<P>() != Network::kOrdered && !P::Harness().at_most_once)
         at.latest_copy = seen.world == nullptr ? kUnknownCopy : seen.world->LatestCopy();
     }
     return at;

@@ -12,7 +12,8 @@
 //   };
 //
 // A client asks one replica at a time, and the next one if the reply refuses. It waits twice
-// P::Timeout for a reply. Unless kNetwork is ordered, the network may copy a request.
+// P::Timeout for a reply. The network may duplicate a request, unless kNetwork is ordered or
+// kWorkload has `at_most_once`.
 //
 // - A Timer of P's own has an enumerator kAskAgain, or is a variant with ClientTimer in it.
 // - A protocol with a Step of its own also says `using WithWorkload::Step;`.
@@ -43,6 +44,7 @@
 namespace stampede::harness {
 
 struct Request {
+  static constexpr bool kIsHarnessRequest = true;
   std::uint16_t client = 0;
   std::uint64_t number = 0;  // grows with each operation of the client, also across its restarts
   Operation operation;

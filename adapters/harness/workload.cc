@@ -88,6 +88,8 @@ absl::Status Validate(const WorkloadSpec& workload) {
   if (workload.lease < Duration()) return absl::InvalidArgumentError("a lease cannot be negative");
   if (workload.lease > Duration() && workload.kind != WorkloadKind::kLock)
     return absl::InvalidArgumentError(name + " has no lease: only the workload lock has one");
+  if (workload.at_most_once && workload.repeats)
+    return absl::InvalidArgumentError("clients that repeat requests cannot promise at_most_once");
   const bool may_repeat = workload.promise == Promise::kLinearizable ||
                           workload.promise == Promise::kEventual ||
                           workload.promise == Promise::kUnchecked;

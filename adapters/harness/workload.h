@@ -105,6 +105,8 @@ struct WorkloadSpec {
   bool all_serve_reads = false;  // a node that runs must answer final reads
   // Of register and kv, if linearizable or eventual: in some runs clients write only 0 to 4.
   bool repeats_values = false;
+  // Of pure steps: the network never duplicates a Request. Other adapters always have that.
+  bool at_most_once = false;
 };
 // Reads a name of WorkloadKind, or Maelstrom's lin-kv, g-counter or g-set. The last two promise
 // eventual consistency. An error lists the names.

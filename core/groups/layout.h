@@ -34,6 +34,9 @@ struct GroupSizeRange {
   int most;
 };
 
+// Whether a role is an object store (core/calls/object_store.h), and what its lists promise.
+enum class StoreKind : std::uint8_t { kNone, kConsistent, kStaleLists };
+
 // The groups of rows with the same name are numbered together, so that they can differ.
 struct LayoutRole {
   static constexpr int kAnyMinority = -1;
@@ -45,6 +48,7 @@ struct LayoutRole {
   bool restarts = true;        // any may crash and restart with its disk
   bool wipes = false;          // or with an empty disk
   std::string_view zone = {};  // the groups of a zone are cut off, or restart, together
+  StoreKind store = StoreKind::kNone;
 };
 
 // The size of each group of a run. All zero: `replicas` are spread evenly.
@@ -226,6 +230,15 @@ constexpr std::span<const LayoutRole> RolesOf() {
     return {};
   }
 }
+
+constexpr bool HasObjectStore(std::span<const LayoutRole> roles) {
+  for (const LayoutRole& role : roles) {
+    if (role.store != StoreKind::kNone) return true;
+  }
+  return false;
+}
+template <class P>
+inline constexpr bool kHasObjectStore = HasObjectStore(RolesOf<P>());
 
 namespace internal {
 template <class P>

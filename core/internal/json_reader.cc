@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/internal/time_text.h"
@@ -57,10 +58,15 @@ class JsonReader final : public ValueReader {
   }
   bool Name(Names names, std::size_t& index) override {
     if (!here().is_string()) return Expect(false, "a name" + OneOf(names));
-    const auto& name = here().get_ref<const std::string&>();
-    index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
-    if (index < names.size()) return status_.ok();
-    return Refuse("there is no '" + name.substr(0, 64) + "'" + Suggestion(name, names));
+    return FindName(here().get_ref<const std::string&>(), names, index);
+  }
+  void NameList(Names names, std::uint64_t& bits) override {
+    if (!Expect(here().is_string(), "names with commas between them")) return;
+    bits = 0;
+    for (const absl::string_view name : absl::StrSplit(here().get_ref<const std::string&>(), ',')) {
+      if (std::size_t index = 0; FindName(std::string(name), names, index))
+        bits |= std::uint64_t{1} << index;
+    }
   }
   bool String(std::string& value) override {
     if (!Expect(here().is_string(), "a string")) return false;
@@ -139,6 +145,12 @@ class JsonReader final : public ValueReader {
   }
 
  private:
+  bool FindName(const std::string& name, Names names, std::size_t& index) {
+    index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+    if (index < names.size()) return status_.ok();
+    return Refuse("there is no '" + name.substr(0, 64) + "'" + Suggestion(name, names));
+  }
+
   struct Place {
     const Json* json;
     const std::string* key;  // in an object; null in a list

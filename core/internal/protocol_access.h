@@ -320,11 +320,8 @@ template <class P>
 std::span<const DefectInfo> DefectsOf() {
   if constexpr (requires { P::Defects(); }) {
     return P::Defects();
-  } else if constexpr (requires(const ConfigOf<P>& config) {
-                         requires NamedEnum<std::remove_cvref_t<decltype(config.defect)>>;
-                       }) {
-    using Defect = std::remove_cvref_t<decltype(std::declval<const ConfigOf<P>&>().defect)>;
-    return internal::kDefectsByName<Defect>;
+  } else if constexpr (requires { requires NamedEnum<internal::DefectEnumOf<ConfigOf<P>>>; }) {
+    return internal::kDefectsByName<internal::DefectEnumOf<ConfigOf<P>>>;
   } else {
     return {};
   }

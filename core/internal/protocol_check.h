@@ -387,9 +387,8 @@ constexpr bool MeetsContract() {
                        })) {
     static_assert(kNever, "Defects must be static std::span<const DefectInfo> Defects()");
     return false;
-  } else if constexpr (!(!kNames_Defects<P> || kHasParts<P> || requires(const ConfigOf<P>& config) {
-                         requires NamedEnum<std::remove_cvref_t<decltype(config.defect)>>;
-                       })) {
+  } else if constexpr (!(!kNames_Defects<P> || kHasParts<P> ||
+                         requires { requires NamedEnum<DefectEnumOf<ConfigOf<P>>>; })) {
     static_assert(
         kNever, "a protocol with Defects needs a field `defect` of Config, an enum with EnumNames");
     return false;

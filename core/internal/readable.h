@@ -33,7 +33,8 @@ constexpr bool IsReadable() {
   if constexpr (std::is_integral_v<T> || Real<T> || NamedEnum<T> || kIsNumber<T> || TimeLike<T> ||
                 std::same_as<T, std::string> || std::same_as<T, Payload> ||
                 std::same_as<T, NodeId> || std::same_as<T, ReplicaSet> ||
-                std::same_as<T, std::monostate> || (std::same_as<T, Owners> || ...)) {
+                std::same_as<T, std::monostate> || (std::same_as<T, Owners> || ...) ||
+                requires { T::DefectNames(); }) {
     return true;
   } else if constexpr (requires { typename T::ReadFrom; }) {
     return IsReadable<typename T::ReadFrom, Owners...>();

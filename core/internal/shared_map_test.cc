@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <map>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "stampede/core/field_type.h"
@@ -16,6 +17,27 @@ namespace {
 using TextTable = SharedMap<std::string, int>;
 using PlainTable = std::map<std::string, int>;
 static_assert(FieldType<TextTable>);
+
+// gcc 12 decides that the variant has no default while NestedTypes is incomplete.
+struct NestedTypes {
+  struct Table {
+    int rows = 0;
+    STAMPEDE_FIELDS(Table, rows)
+  };
+  struct Object {
+    std::variant<Table, std::string> body;
+    STAMPEDE_FIELDS(Object, body)
+  };
+  SharedMap<int, Object> objects;
+};
+
+TEST(SharedMap, HoldsANestedStructWithAVariant) {
+  NestedTypes nested;
+  nested.objects.Put(1, {NestedTypes::Table{2}});
+  nested.objects.Put(2, {std::string("a value that is too long to be stored inline")});
+  nested.objects.Put(1, *nested.objects.Find(2));
+  EXPECT_EQ(*nested.objects.Find(1), *nested.objects.Find(2));
+}
 
 void ExpectTable(const TextTable& table, const PlainTable& plain) {
   EXPECT_EQ(PlainTable(table.begin(), table.end()), plain);

@@ -65,6 +65,11 @@ class SharedRows {
   // Returns the row with this key for writing. If there is none, inserts Row(), and the caller must
   // set its key.
   Row& Write(const Key& key) {
+    return Write(key, [] { return Row(); });
+  }
+  // The same, and inserts make().
+  template <class Make>
+  Row& Write(const Key& key, const Make& make) {
     if (!root_) {
       root_ = Ref<Node>(new Node);
       size_ = 0;
@@ -85,7 +90,7 @@ class SharedRows {
     const auto row = RowFor(*node, key);
     if (row != node->rows.end() && !(key < KeyOf()(*row))) return *row;
     ++size_;
-    return *node->rows.emplace(row);
+    return *node->rows.insert(row, make());
   }
 
   // REQUIRES: there is such a row.

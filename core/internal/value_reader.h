@@ -34,6 +34,7 @@ class ValueReader {
   virtual bool Double(double& value) = 0;
   virtual bool Span(Duration& value) = 0;  // a number of microseconds, or text such as "5ms"
   virtual bool Name(Names names, std::size_t& index) = 0;
+  virtual void NameList(Names names, std::uint64_t& bits) = 0;  // "a,b": a bit for each index
   virtual bool String(std::string& value) = 0;
   virtual void Node(NodeId& value) = 0;
   virtual void Replicas(ReplicaSet& value) = 0;
@@ -132,6 +133,8 @@ template <class T>
     in.Replicas(value);
   } else if constexpr (std::same_as<T, std::monostate>) {
     in.Null();
+  } else if constexpr (requires { value.ReadData(in); }) {
+    value.ReadData(in);
   } else if constexpr (requires { typename T::ReadFrom; }) {
     typename T::ReadFrom data;
     ReadValue(in, data);

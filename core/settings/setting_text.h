@@ -56,6 +56,8 @@ const ValueShape* ShapeOfValue() {
     } else if constexpr (NamedEnum<T>) {
       static constexpr auto kNames = EnumNames(T{});
       return {Kind::kName, kNames};
+    } else if constexpr (requires { T::DefectNames(); }) {
+      return {Kind::kName, T::DefectNames()};
     } else if constexpr (std::is_integral_v<T> || kIsNumber<T>) {
       return {Kind::kNumber};
     } else if constexpr (Real<T>) {

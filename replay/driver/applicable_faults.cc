@@ -64,6 +64,8 @@ std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol) {
       return needs == FaultNeeds::kByzantine || protocol.has_lie_hook()
                  ? ""
                  : "the protocol has no hook Lie";
+    case FaultNeeds::kObjectStore:
+      return HasObjectStore(words.roles) ? "" : "the layout has no ObjectStoreRole";
     case FaultNeeds::kServers:
       return HasServerFaults(words) ? "" : "it only applies to the servers of a cluster file";
   }

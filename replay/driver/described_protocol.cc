@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "absl/strings/str_split.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
@@ -81,20 +83,25 @@ absl::Status FixSettings(const RunChoices& choices,
   auto chosen = choices.settings;
   std::vector<std::string_view> defects;
   for (const DefectInfo& defect : table->defects) defects.push_back(defect.name);
+  const std::vector<std::string> named = absl::StrSplit(choices.defect, ',');
+  const auto unknown = std::ranges::find_if(
+      named, [&](const std::string& name) { return std::ranges::count(defects, name) == 0; });
   const auto no_such_defect = [&] {
-    return absl::InvalidArgumentError("--defect: there is no defect '" +
-                                      choices.defect.substr(0, 64) + "'" +
-                                      Suggestion(choices.defect, defects));
+    if (unknown == named.end()) {
+      return absl::InvalidArgumentError(
+          "--defect: " + std::string(table->name) + " plants one defect at a time" +
+          Hint(". For several, give the field `defect` of its Config the type DefectSet", ""));
+    }
+    return absl::InvalidArgumentError("--defect: there is no defect '" + unknown->substr(0, 64) +
+                                      "'" + Suggestion(*unknown, defects));
   };
   if (!choices.defect.empty()) {
     const Json usual = *ParseJson(ConfigText(*table, *table->options));
     chosen.push_back(SettingOfDefect(usual, choices.defect));
     if (chosen.back().first == "defect" && defects.empty())
       return absl::InvalidArgumentError(std::string(table->name) + " has no planted defects");
-    if (table->has_parts && chosen.back().second != "none" &&
-        std::ranges::count(defects, choices.defect) == 0) {
+    if (table->has_parts && chosen.back().second != "none" && unknown != named.end())
       return no_such_defect();
-    }
   }
   std::unique_ptr<AnyOptions> base = table->options->Clone();
   for (const auto& setting : chosen) {

@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "stampede/replay/report/internal/change_text.h"
+#include "stampede/replay/report/internal/timeline_calls.h"
 
 namespace stampede::report {
 namespace {
@@ -75,6 +76,35 @@ TEST(TimelineText, MarksAndCountsEachGapAndEscapesControls) {
                                  "Not shown: 1 boot or sync, 2 similar steps. --whole has them, "
                                  "and all fields."));
   EXPECT_EQ(ShowTimeline(timeline, true, "").back().text, "Shown: 5 of 5 steps.");
+}
+
+// Each pair is a caller, and the step of the request that it hears of; 0 for a request to r9.
+RunEvents MergedCalls(const std::vector<std::pair<std::uint16_t, std::uint64_t>>& steps) {
+  const NodeId callee = NodeId::Replica(9);
+  RunEvents run;
+  for (const auto& [index, request] : steps) {
+    const NodeId caller = NodeId::Replica(index);
+    RunEvent event{RowKind::kStep, run.events.size() + 1, {}, request == 0 ? callee : caller};
+    event.from = (request == 0 ? caller : callee).ToString();
+    event.cause = request;
+    event.outputs = {"Reply"};
+    ReadCall(R"({"key":"a","tag":null,"call":{"number":1}})", event);
+    run.events.push_back(std::move(event));
+  }
+  MergeCalls(run);
+  return run;
+}
+
+TEST(TimelineCalls, ShareARowUnlessThatReordersTheStepsOfTheCallee) {
+  const RunEvents in_order = MergedCalls({{0, 0}, {1, 0}, {0, 1}, {1, 2}});
+  EXPECT_EQ(in_order.events[0].call_fields, "{key a}");
+  EXPECT_EQ(in_order.events[2].request, in_order.events.data());
+  EXPECT_EQ(in_order.events[1].omitted, Omitted::kMerged);
+
+  const RunEvents overtaken = MergedCalls({{0, 0}, {1, 0}, {1, 2}, {0, 1}});
+  EXPECT_EQ(overtaken.events[0].omitted, Omitted::kNo);
+  EXPECT_EQ(overtaken.events[3].request, nullptr);
+  EXPECT_EQ(overtaken.events[2].request, &overtaken.events[1]);
 }
 
 }  // namespace

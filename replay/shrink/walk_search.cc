@@ -93,9 +93,10 @@ RunSpec SpecOfSprint(RunSpec spec, const ShrinkGuard& guard, std::uint64_t numbe
   settings.disk_latency = RunSettings().disk_latency;
   settings.fault_events = 300;
   settings.calm_events = 64;
-  settings.faults = FaultsToDraw(guard, {},
-                                 {kRestart, kKill, kGarbage, kRot, kSyncErrors, kReadErrors,
-                                  kShortWrites, kFullDisk, kUpgrade});
+  settings.faults = FaultsToDraw(
+      guard, {},
+      {kRestart, kKill, kGarbage, kRot, kSyncErrors, kReadErrors, kShortWrites, kFullDisk, kUpgrade,
+       kStoreErrorsBefore, kStoreErrorsAfter, kStoreThrottling, kStoreStaleLists});
   spec.clients = FewClients(spec, guard, 1 + number / 2 % 2);
   return spec;
 }

@@ -165,6 +165,9 @@ class ScenarioAdversary final : public Adversary {
     beneath_.OnWindow(start, faults);
     faults.Add(Sum(faults.slots()));
   }
+  void AddStoreFaults(const AnyWorld& world, std::uint64_t window, FaultState& faults) override {
+    beneath_.get().AddStoreFaults(world, window, faults);
+  }
   void OnHeal(const Healing& healing, FaultState& faults) override {
     beneath_.OnHeal(healing, faults);
     EndAllButLasting();

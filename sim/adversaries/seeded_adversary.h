@@ -30,6 +30,7 @@ class SeededAdversary : public Adversary {
   DiskLoss LossOfFiles(const FileCrash& crash, DiskLoss loss) override;
   std::vector<CrashPoint> RestartsForUpgrade(const AnyWorld& world) override;
   std::uint32_t NextVersion(const AnyWorld& world, NodeId node, std::uint32_t version) override;
+  void AddStoreFaults(const AnyWorld& world, std::uint64_t window, FaultState& faults) override;
 
   // How long the faults of the run last, as far as the restarts of an upgrade must know.
   struct Horizon {

@@ -17,6 +17,7 @@
 #include "stampede/sim/adversaries/swarm_adversary.h"
 #include "stampede/sim/adversaries/turns/long_runs.h"
 #include "stampede/sim/adversaries/turns/loss_adversary.h"
+#include "stampede/sim/adversaries/turns/straggler_adversary.h"
 #include "stampede/sim/adversaries/twisted_adversary.h"
 #include "stampede/sim/adversaries/walks/walk_adversary.h"
 
@@ -90,6 +91,8 @@ constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
      .think = {256'000, 4'095'999}, .fewest_replicas = kMillion, .brief = 0, .every = 50, .remainder = 37},
     {.strategy = Strategy::kMarathons, .share = 0, .make = Make<MarathonAdversary>, .per_group = false, .length = 16,
      .think = {500, 3'999}, .fewest_replicas = kMillion, .brief = 0, .every = 250, .remainder = 143},
+    {.strategy = Strategy::kStragglers, .share = 0, .make = Make<StragglerAdversary>, .needs = {FaultKind::kHold},
+     .per_group = false, .length = 2, .think = {1'000, 15'999}, .every = 50, .remainder = 46},
 }};
 // clang-format on
 static_assert(std::ranges::is_sorted(kStrategyRows, {}, &StrategyRow::strategy));

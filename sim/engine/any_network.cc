@@ -61,11 +61,12 @@ void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& o
 AnyNetwork::Sent AnyNetwork::SendUnusually(MessageName name, MessageFault fault, Time arrival,
                                            std::uint64_t step, ObserverRef& observer,
                                            EventQueue& queue) {
-  if (options_.ordered) {
+  if (options_.ordered || (fault.duplicate && !arrives_once_.empty() && arrives_once_[name.type])) {
     fault.duplicate = false;
     fault.copy_delay = Duration();
-    return {.fault = fault, .body = SendInOrder(name, fault, arrival, step, observer, queue)};
   }
+  if (options_.ordered)
+    return {.fault = fault, .body = SendInOrder(name, fault, arrival, step, observer, queue)};
   const auto send = [&](const MessageName& which, Time at) {
     const std::uint32_t index = Enclose(which, step, fault.hold);
     if (!fault.hold) queue.Schedule(at, which.Packed(), EventKind::kMessage, index);

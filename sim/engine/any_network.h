@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "absl/base/attributes.h"
@@ -56,6 +57,8 @@ class AnyNetwork {
   ~AnyNetwork();
 
   void Start(const NodeSlots& slots, std::size_t types, const NetworkOptions& options);
+  // `types` has an entry for each type of message, and outlives the network.
+  void NeverDuplicate(std::span<const bool> types) { arrives_once_ = types; }
   bool ordered() const { return options_.ordered; }
 
   // The state of the run that Send() needs.
@@ -237,6 +240,7 @@ class AnyNetwork {
 
   NodeSlots slots_;
   NetworkOptions options_;
+  std::span<const bool> arrives_once_;
   SendCounters sends_;
   std::vector<Envelope> envelopes_;
   std::uint32_t first_free_ = kNone;

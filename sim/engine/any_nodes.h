@@ -64,7 +64,7 @@ class AnyNodes {
   virtual void Expire(std::uint8_t kind, std::uint32_t place) = 0;
   virtual void Synced(SyncToken token) = 0;
   virtual void Invoke(OperationNumber number) = 0;
-  // Gives the replica the faults of its file system, wall clock and threads, before a step.
+  // Gives the replica the faults of its files, wall clock, threads and objects, before a step.
   virtual void SetFileFaults(std::size_t slot, const FaultState& all, bool healed) = 0;
   // The replica was killed. Returns whether its machine stays up. Until its restart it then takes
   // steps although it is down: one for its first timer, and one for each message.

@@ -45,7 +45,7 @@ AnyWorld::~AnyWorld() = default;
 void AnyWorld::Adopt(std::unique_ptr<AnyNodes> nodes) {
   parts_ = nodes->parts();
   has_files_ = nodes->facts().has_files;
-  tells_faults_ = has_files_ || nodes->facts().has_wall_clock;
+  tells_faults_ = has_files_ || nodes->facts().has_wall_clock || nodes->facts().has_object_store;
   has_timer_values_ = nodes->facts().has_timer_values;
   nodes->turn().position = &CurrentRunPosition();
   nodes_.Reset(std::move(nodes));

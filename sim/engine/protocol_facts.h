@@ -42,6 +42,7 @@ struct ProtocolFacts {
   const SparedFaults* spared = nullptr;  // one for each replica, if any is spared
   bool supports_byzantine = false;
   bool has_lie_hook = false;
+  bool has_object_store = false;
 };
 
 namespace internal {
@@ -111,7 +112,8 @@ inline constexpr ProtocolFacts kFactsOf = {
     .has_harness = internal::kExamines<P>,
     .has_wall_clock = internal::kHasWallClock<P>,
     .supports_byzantine = internal::kSupportsByzantine<P>,
-    .has_lie_hook = internal::kHasLieHook<P>};
+    .has_lie_hook = internal::kHasLieHook<P>,
+    .has_object_store = kHasObjectStore<P>};
 
 }  // namespace stampede
 

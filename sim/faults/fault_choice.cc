@@ -39,6 +39,7 @@ bool IsInFamily(const internal::FaultRow& row, std::string_view family) {
   using enum FaultKind;
   using internal::FaultNeeds;
   if (family == "lasting") return row.impact == internal::FaultImpact::kPermanent;
+  if (family == "store") return row.needs == FaultNeeds::kObjectStore;
   if (family == "clock")
     return Contains({kClockDrift, kClockJump, kClockSetBack, kLastingDrift}, row.kind);
   // Without `kill`, each crash would be a power failure.

@@ -61,7 +61,7 @@ struct FaultChoice {
 absl::Status Validate(const FaultChoice& choice);
 
 // The names that each stand for several kinds.
-inline constexpr auto kFaultFamilies = Names("lasting", "disk", "clock");
+inline constexpr auto kFaultFamilies = Names("lasting", "disk", "clock", "store");
 
 // Parses a list of kinds and families such as "drop,lasting", or "none". An error suggests valid
 // names.

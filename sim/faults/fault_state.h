@@ -35,9 +35,14 @@ struct NodeFaults {
   bool stopped = false;     // its processes do not run, but its kernel does
   bool lost_replies = false;
   bool disk_hung = false;  // no sync completes, and writes succeed
+  bool store_errors_before = false;
+  bool store_errors_after = false;
+  bool store_throttling = false;
+  bool store_stale_lists = false;
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
                   read_errors, short_writes, sync_errors, resets, fragments, full_buffers,
-                  clock_set_back, stopped, lost_replies, disk_hung)
+                  clock_set_back, stopped, lost_replies, disk_hung, store_errors_before,
+                  store_errors_after, store_throttling, store_stale_lists)
 
   bool IsNone() const {  // branch-free: called for every node in every window
     static constexpr NodeFaults kNone;

@@ -62,6 +62,10 @@ enum class FaultKind : std::uint8_t {
   kLastingHungDisk = 44,
   kTwin = 45,
   kLie = 46,
+  kStoreErrorsBefore = 47,
+  kStoreErrorsAfter = 48,
+  kStoreThrottling = 49,
+  kStoreStaleLists = 50,
 };
 
 namespace internal {
@@ -81,6 +85,7 @@ enum class FaultNeeds : std::uint8_t {
   // Only pure steps have these.
   kByzantine,
   kLieHook,
+  kObjectStore,
 };
 enum class FaultImpact : std::uint8_t {
   kPartial,    // the node or link still does some of its work
@@ -252,6 +257,18 @@ inline constexpr auto kFaultTable = [] {
        "a Byzantine replica runs twice under one identity, and so contradicts itself", kNoField},
       {kLie, "lie", kLieHook, kPartial, kCause,
        "a Byzantine replica sends a message that the protocol's Lie hook has changed", kNoField},
+      {kStoreErrorsBefore, "store-errors-before", kObjectStore, kPartial, kCause,
+       "calls to the object store fail, and have no effect",
+       {&NodeFaults::store_errors_before, FaultHit::kStoreErrorBefore, "calls to $0 fail without effect", "failed no call"}},
+      {kStoreErrorsAfter, "store-errors-after", kObjectStore, kPartial, kCause,
+       "calls to the object store take effect, and then fail",
+       {&NodeFaults::store_errors_after, FaultHit::kStoreErrorAfter, "calls to $0 take effect and then fail", "failed no call"}},
+      {kStoreThrottling, "store-throttling", kObjectStore, kPartial, kCause,
+       "the object store rejects calls, and says to slow down",
+       {&NodeFaults::store_throttling, FaultHit::kStoreThrottling, "$0 $2 throttling calls", "rejected no call"}},
+      {kStoreStaleLists, "store-stale-lists", kObjectStore, kPartial, kCause,
+       "lists of the object store miss recent puts and deletes, if its role allows it",
+       {&NodeFaults::store_stale_lists, FaultHit::kStoreStaleList, "the lists of $0 are stale", "changed no list"}},
   });
   // clang-format on
 }();

@@ -113,26 +113,29 @@ void FaultState::Add(const FaultState& other) {
   }
 }
 
-void fault::Stop::Apply(FaultState& state) const {
-  ForEachNode(nodes, state, [](NodeFaults& node) { node.stopped = true; });
-}
-std::vector<fault::Stop> fault::Stop::In(const FaultState& state) {
-  return OfNodes<Stop>(state, [](const NodeFaults& node, Stop&) { return node.stopped; });
-}
+// For a fault that has only `nodes`, and a flag in its row.
+#define STAMPEDE_DEFINE_FLAG_FAULT(Fault)                                                      \
+  void fault::Fault::Apply(FaultState& state) const {                                          \
+    ForEachNode(nodes, state, [](NodeFaults& node) { node.*kFlagOf<Fault> = true; });          \
+  }                                                                                            \
+  std::vector<fault::Fault> fault::Fault::In(const FaultState& state) {                        \
+    return OfNodes<Fault>(state,                                                               \
+                          [](const NodeFaults& node, auto&) { return node.*kFlagOf<Fault>; }); \
+  }
 
-void fault::LostReplies::Apply(FaultState& state) const {
-  ForEachNode(nodes, state, [](NodeFaults& node) { node.lost_replies = true; });
-}
-std::vector<fault::LostReplies> fault::LostReplies::In(const FaultState& state) {
-  return OfNodes<LostReplies>(
-      state, [](const NodeFaults& node, LostReplies&) { return node.lost_replies; });
-}
+namespace fault {
+template <class Fault>
+constexpr auto kFlagOf = internal::RowOf(internal::kKindOfFault<Fault>).field.flag;
+}  // namespace fault
 
-void fault::HungDisk::Apply(FaultState& state) const {
-  ForEachNode(nodes, state, [](NodeFaults& node) { node.disk_hung = true; });
-}
-std::vector<fault::HungDisk> fault::HungDisk::In(const FaultState& state) {
-  return OfNodes<HungDisk>(state, [](const NodeFaults& node, HungDisk&) { return node.disk_hung; });
-}
+STAMPEDE_DEFINE_FLAG_FAULT(Stop)
+STAMPEDE_DEFINE_FLAG_FAULT(LostReplies)
+STAMPEDE_DEFINE_FLAG_FAULT(HungDisk)
+STAMPEDE_DEFINE_FLAG_FAULT(StoreErrorsBefore)
+STAMPEDE_DEFINE_FLAG_FAULT(StoreErrorsAfter)
+STAMPEDE_DEFINE_FLAG_FAULT(StoreThrottling)
+STAMPEDE_DEFINE_FLAG_FAULT(StoreStaleLists)
+
+#undef STAMPEDE_DEFINE_FLAG_FAULT
 
 }  // namespace stampede

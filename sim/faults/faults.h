@@ -313,6 +313,43 @@ struct HungDisk {  // no sync of the nodes completes
   static std::vector<HungDisk> In(const FaultState& state);
 };
 
+// fault_table.h describes the four faults of object stores.
+struct StoreErrorsBefore {
+  static constexpr std::string_view kName = "store-errors-before";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreErrorsBefore, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreErrorsBefore> In(const FaultState& state);
+};
+
+struct StoreErrorsAfter {
+  static constexpr std::string_view kName = "store-errors-after";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreErrorsAfter, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreErrorsAfter> In(const FaultState& state);
+};
+
+struct StoreThrottling {
+  static constexpr std::string_view kName = "store-throttling";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreThrottling, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreThrottling> In(const FaultState& state);
+};
+
+struct StoreStaleLists {
+  static constexpr std::string_view kName = "store-stale-lists";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreStaleLists, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreStaleLists> In(const FaultState& state);
+};
+
 struct ClockDrift {  // the nodes' clocks advance by `rate` microseconds per second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
@@ -402,7 +439,8 @@ using TimedFault =
                  fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
                  fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack,
                  fault::RandomStalls, fault::Stall, fault::Stop, fault::LostReplies,
-                 fault::HungDisk>;
+                 fault::HungDisk, fault::StoreErrorsBefore, fault::StoreErrorsAfter,
+                 fault::StoreThrottling, fault::StoreStaleLists>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

@@ -116,6 +116,7 @@ class ProtocolNodes final : public AnyNodes {
     for (std::size_t slot = 0; slot < disks_.size(); ++slot)
       Lose(slot, DiskLoss::kEverything, 0, 0);
     network_.Start(slots_, MessageTypeCount<P>(), options_.network);
+    network_.NeverDuplicate(internal::kArrivesOnce<P>);
     workload_.Start(options_);
     saboteur_.Start(options_.sabotage);
     seen_.value.reset();
@@ -160,6 +161,10 @@ class ProtocolNodes final : public AnyNodes {
     [[maybe_unused]] const NodeFaults& faults = all.node(slot);
     if constexpr (requires { P::SetStalls(replicas_[slot], all.stalls(), healed); })
       P::SetStalls(replicas_[slot], all.stalls(), healed);
+    if constexpr (kHasObjectStore<P>) {
+      store_faults_ = {faults.store_errors_before, faults.store_errors_after,
+                       faults.store_throttling, faults.store_stale_lists};
+    }
     if constexpr (kHasFiles<P>) {
       P::SetFileFaults(replicas_[slot],
                        {faults.disk_full, faults.read_errors, faults.short_writes,
@@ -426,6 +431,7 @@ class ProtocolNodes final : public AnyNodes {
   Context<P> ContextOf(NodeId id) const {
     Context<P> context(options_.cluster, IdentityOf(id));
     if constexpr (kHasSeveralVersions) context.version = versions_[slots_.SlotOf(id)];
+    if constexpr (kHasObjectStore<P>) context.store_faults = store_faults_;
     return context;
   }
   template <class Value>
@@ -618,6 +624,7 @@ class ProtocolNodes final : public AnyNodes {
   std::vector<Disk> disks_;
   std::vector<std::uint32_t> versions_;  // by slot: of its latest start
   std::vector<TimerOf<P>> timers_;       // the values of timers, by place
+  StoreFaults store_faults_;             // of the latest step of a replica
   SimulatedNetwork<Message> network_;
   Workload<P> workload_;
   internal::Saboteur<P> saboteur_;

@@ -55,7 +55,8 @@ def test_binaries_with_every_fault_type_that_they_can_have(tmp_path):
     keys |= {"actions": [{"name": "idle", "command": "true"}]}
     injected = check(tmp_path, cluster(tmp_path, ["./counter"], {"count": 3}, **keys))
     every = set(re.findall(r"^  (\S+)  ", stampede("list", "faults")[1], re.MULTILINE))
-    # The examples upgrade and pbft have the others.
+    # The examples upgrade, pbft and object-store have the others.
+    every = {fault for fault in every if not fault.startswith("store-")}
     assert every - injected <= NOT_OF_BINARIES | {"upgrade", "twin", "lie"}
 
 

@@ -87,6 +87,8 @@ std::string_view DescribeStrategy(Strategy strategy) {
     case Strategy::kOutages:
       return "keeps one replica down or disconnected for 64 to 1,000 timeouts";
     case Strategy::kMarathons: return "long, quiet runs with thousands of operations";
+    case Strategy::kStragglers:
+      return "stalls one request while the other replicas go on, and then lets it land";
   }
   return "";
 }

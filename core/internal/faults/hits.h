@@ -30,6 +30,10 @@ struct FaultHit {
     kStop,
     kLostReply,
     kStall,
+    kStoreErrorBefore,
+    kStoreErrorAfter,
+    kStoreThrottling,
+    kStoreStaleList,
     kStep,  // the node has taken a step, whose input includes its clocks
   };
   Kind kind = kCut;

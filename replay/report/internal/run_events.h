@@ -52,6 +52,13 @@ struct RunEvent {
   std::shared_ptr<const std::vector<Change>> state =
       {};  // its short fields afterwards; may be null
 
+  // Of a step whose message is a call or a reply: see timeline_calls.h.
+  std::string call = {};
+  std::string key = {};
+  std::string call_fields = {};       // those that are in use, without `call`
+  std::vector<Change> of_calls = {};  // changes that only keep track of calls
+  const RunEvent* request = nullptr;  // of a reply whose row shows it
+
   // The verdict of timeline_rule.h.
   Omitted omitted = Omitted::kNo;
   std::uint64_t times = 0;  // if it stands for repetitions: how many there are, with itself

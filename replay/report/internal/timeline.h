@@ -35,9 +35,10 @@ enum class Omitted : std::uint8_t {
   kUnrelated,  // not in the violation's causal past
   kRepeated,
   kLowRank,  // of kOutput
+  kMerged,   // a request, which the row of its reply shows
 };
 constexpr auto EnumNames(Omitted) {
-  return Names("no", "routine", "unrelated", "repeated", "low-rank");
+  return Names("no", "routine", "unrelated", "repeated", "low-rank", "merged");
 }
 
 struct Cells {

@@ -1,17 +1,20 @@
 #include "stampede/replay/report/internal/timeline_recorder.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "stampede/core/calls/calls.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/internal/response_text.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/report/internal/state_differences.h"
+#include "stampede/replay/report/internal/timeline_calls.h"
 #include "stampede/replay/report/internal/timeline_rule.h"
 #include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/named_in_text.h"
@@ -32,6 +35,13 @@ std::string OperationOf(const StepView& view) {
   const std::string text = TextOf(view).Input(view);
   const bool is_bare = text == "none" || text.find_first_not_of("-0123456789") == text.npos;
   return is_bare ? "operation " + text : std::string(stampede::internal::WithoutQuotes(text));
+}
+
+// The fields of the message that a trace's line receives.
+std::string_view MessageOf(std::string_view json) {
+  for (const char* key : {"input", "event", "Receive", "message"})
+    json = json.starts_with('{') ? PartOfJson(PartsOfJson(json), key) : "";
+  return json.starts_with("{\"") ? PartsOfJson(json)[0].value : "";
 }
 
 bool HasEffect(const StepView& view, EffectKind kind) {
@@ -267,6 +277,8 @@ void TimelineRecorder::SetInput(const StepView& view, RunEvent& event) {
     const MessageName name = MessageName::Unpack(view.cause.packed_name);
     event.type = words_.messages[name.type];
     event.from = name.from.ToString();
+    if (event.fields.find(CallId::kTypeName) != std::string::npos)
+      ReadCall(MessageOf(view.TraceLine()), event);
   } else if (view.input == InputKind::kExpire) {
     event.type = words_.timers[view.timer];
     if (!event.type.ends_with("timer")) event.type += " timer";
@@ -358,6 +370,8 @@ void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
     node.fields = std::make_shared<std::vector<Change>>(ShortFieldsOf(state));
     node.state = state;
   }
+  std::ranges::copy_if(event.changes, std::back_inserter(event.of_calls), IsOfCalls);
+  std::erase_if(event.changes, IsOfCalls);
   if (all_.hides_state) std::erase_if(event.changes, IsEndOfExecution);
   event.state = node.fields;
   event.leads = !view.node.is_client() && run_->summaries()[view.node.index()].leading;

@@ -64,7 +64,7 @@ class RowWriter {
     row.step = event.step;
     row.at = event.at;
     if (event.node.has_value()) row.node = run_.layout.NameOf(*event.node);
-    row.type = event.type;
+    row.type = event.request == nullptr ? event.type : event.request->type;
     row.steps = event.steps;
     row.faults = event.faults;
     row.is_violation = (event.is_step() || event.kind == RowKind::kOutput) &&
@@ -98,6 +98,7 @@ class RowWriter {
     cells.event = InputText(step, step.fields) + Prefixed(" -> ", absl::StrJoin(done, ", "));
     if (!step.new_role.empty()) cells.state.push_back(step.new_role);
     for (const Change& change : step.changes) cells.state.push_back(ShowWholeChange(change));
+    for (const Change& change : step.of_calls) cells.state.push_back(ShowWholeChange(change));
     if (!step.doubt.empty()) cells.state.push_back(step.doubt);
     for (const Change& write : step.writes)
       cells.state.push_back("writes " + ShowWholeChange(write));
@@ -119,9 +120,13 @@ class RowWriter {
     // A tracked value is shown once, and best where it is stored.
     const bool stores =
         HasValue(step.changes, tracked_) || (run_.hides_state && HasValue(step.writes, tracked_));
-    const std::string input = InputText(
-        step,
-        AbridgeFields(step.fields, stores ? TrackedValues() : tracked_, scale * kFieldsWidth));
+    // What a call has returned, such as the keys of a list, explains what the caller does next.
+    const std::string fields = AbridgeFields(step.call.empty() ? step.fields : step.call_fields,
+                                             stores ? TrackedValues() : tracked_,
+                                             (step.request == nullptr ? scale : 2) * kFieldsWidth);
+    const std::string input = step.request == nullptr
+                                  ? InputText(step, fields)
+                                  : CallText(*step.request, fields + Prefixed(", ", step.timing));
     if (step.kind == RowKind::kStep) {
       // Without a crash, the disk matters only if an invariant looks at it.
       std::vector<std::string> outputs = step.outputs;
@@ -140,11 +145,11 @@ class RowWriter {
     AddChanges(step, scale, cells);
     if (step.shows_state && step.state != nullptr) {
       // Most fields of a state never change in a short run.
-      std::vector<Change> fields;
+      std::vector<Change> held;
       for (const Change& field : *step.state) {
-        if (IsUnchanged(field, step) && variables_.contains(field.path)) fields.push_back(field);
+        if (IsUnchanged(field, step) && variables_.contains(field.path)) held.push_back(field);
       }
-      AddHeld(step, ShowBriefChanges(fields, {}, kUnchangedWidth), cells);
+      AddHeld(step, ShowBriefChanges(held, {}, kUnchangedWidth), cells);
       // A handler that throws, or has not synced yet, may have changed more than it has reported.
       if (run_.hides_state && !cells.unchanged.empty()) cells.unchanged.back() += " (as reported)";
     }
@@ -157,6 +162,13 @@ class RowWriter {
     if (most > 0 && step.log.size() > most)
       cells.log.push_back(absl::StrCat("and ", step.log.size() - most, " more lines"));
     return cells;
+  }
+
+  // "PutObject{key a} at r2, late: {status ok}"
+  std::string CallText(const RunEvent& request, const std::string& reply) const {
+    return absl::StrCat(request.type, AbridgeFields(request.call_fields, tracked_, kFieldsWidth),
+                        " at ", request.node.value_or(NodeId()).ToString(),
+                        Prefixed(", ", request.timing), ": ", reply);
   }
 
   void AddChanges(const RunEvent& step, std::size_t scale, Cells& cells) const {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/replay/report/internal/timeline_calls.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/same_finding.h"
 
@@ -33,7 +34,8 @@ bool IsStuck(const RunEvents& run) {
 }
 
 bool IsCounted(const RunEvent& event) {
-  return event.omitted != Omitted::kNo && event.omitted != Omitted::kRoutine;
+  return event.omitted != Omitted::kNo && event.omitted != Omitted::kRoutine &&
+         event.omitted != Omitted::kMerged;
 }
 
 // Equal for events that do the same with other values.
@@ -41,6 +43,7 @@ std::string KindOf(const RunEvent& event, bool of_any_node) {
   std::string kind =
       absl::StrCat(event.type, "|", event.timing_type, "|", absl::StrJoin(event.outputs, ","), "|",
                    event.new_role, "|", event.results.size(), "|", absl::StrJoin(event.marks, ","));
+  if (event.request != nullptr) absl::StrAppend(&kind, "|", KindOf(*event.request, true));
   if (of_any_node) return kind;
   std::set<std::string> fields;
   for (const Change& change : event.changes)
@@ -54,7 +57,11 @@ std::string KindOf(const RunEvent& event, bool of_any_node) {
 std::string IdleKindOf(const RunEvent& event) {
   if (event.kind == RowKind::kOperation || !event.changes.empty() || !event.writes.empty())
     return "";
-  return absl::StrCat(KindOf(event, false), "|", event.from, "|", event.fields);
+  const RunEvent* request = event.request;
+  if (request != nullptr && !request->changes.empty()) return "";
+  return absl::StrCat(KindOf(event, false), "|", event.from, "|",
+                      event.call.empty() ? event.fields : event.call_fields, "|",
+                      request == nullptr ? "" : request->call_fields);
 }
 
 Repeats GroupBy(RunEvents& run, const std::function<std::string(const RunEvent&)>& kind_of) {
@@ -199,6 +206,7 @@ void ChooseEvents(const TrackedValues& tracked, RunEvents& run) {
       event.omitted = Omitted::kUnrelated;
     if (event.is_routine) event.omitted = Omitted::kRoutine;
   }
+  MergeCalls(run);
   if (is_stuck) PinLoop(run);
   Fold(GroupBy(run, IdleKindOf), kMinIdleRepeats, 1, 0);
   // The last steps of a stuck run are those of its loop.
@@ -210,6 +218,10 @@ void ChooseEvents(const TrackedValues& tracked, RunEvents& run) {
   }
   RankLines(run);
   CloseSmallGaps(run);
+  for (const RunEvent& event : run.events) {
+    if (event.request != nullptr && event.omitted != Omitted::kNo)
+      FindStep(run, event.request->step)->omitted = event.omitted;
+  }
   MarkStartOfLoop(run);
 }
 

@@ -34,6 +34,7 @@ Row GapOf(std::span<const Row> rows) {
   std::uint64_t lines = 0;
   std::vector<std::string> types;
   for (const Row& row : rows) {
+    if (row.omitted == Omitted::kMerged) continue;
     gap.steps += row.steps;
     gap.faults += row.faults;
     lines += row.kind == RowKind::kOutput ? 1 : 0;
@@ -167,7 +168,9 @@ std::vector<Row> BriefRows(const Timeline& timeline) {
   std::vector<Row> rows;
   for (auto next = timeline.rows.begin(); next != timeline.rows.end();) {
     const auto end = std::find_if(next, timeline.rows.end(), is_shown);
-    if (std::any_of(next, end, [](const Row& row) { return row.omitted != Omitted::kRoutine; }))
+    if (std::any_of(next, end, [](const Row& row) {
+          return row.omitted != Omitted::kRoutine && row.omitted != Omitted::kMerged;
+        }))
       rows.push_back(GapOf({next, end}));
     if (end == timeline.rows.end()) break;
     rows.push_back(*end);
@@ -181,7 +184,9 @@ std::string CountOmitted(const Timeline& timeline) {
   std::uint64_t lines = 0;
   std::uint64_t faults = 0;
   for (const Row& row : timeline.rows) {
-    if (row.omitted == Omitted::kNo && row.kind != RowKind::kGap) continue;
+    if (row.omitted == Omitted::kMerged ||
+        (row.omitted == Omitted::kNo && row.kind != RowKind::kGap))
+      continue;
     steps[row.omitted] += row.steps;
     lines += row.kind == RowKind::kOutput ? 1 : 0;
     faults += row.faults;

@@ -41,6 +41,8 @@ std::string MissedOf(FaultKind kind, const ExploreOptions& options, const Protoc
       if (budget.client_crash == 0) return "client crashes";
       return promised.client_crashes ? ""
                                      : "client crashes, since the protocol's Budget allows none";
+    case FaultKind::kStoreErrorsBefore:
+      return HasObjectStore(protocol.vocabulary().roles) ? "faults of the object store" : "";
     default: break;
   }
   // Messages arrive in any order or never, and timers fire at any moment. That covers the types

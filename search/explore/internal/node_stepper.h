@@ -505,7 +505,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldVi
       nodes_.message_infos_.Make(number) = {
           print,
           {Part(0, print), Part(1, print)},
-          MessageName{static_cast<std::uint8_t>(message.index()), from, to, 0, 0}};
+          MessageName{static_cast<std::uint8_t>(message.index()), from, to, 0, 0},
+          kArrivesOnce<P>[message.index()]};
       return message;
     });
     if (!(nodes_.messages_[found] == message)) NoteMerged("messages");

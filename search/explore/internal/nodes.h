@@ -129,6 +129,7 @@ class Nodes {
     Print print;
     Print in_flight[2];  // its share of a state's fingerprint: [0] as original, [1] as copy
     MessageName name;    // without its count
+    bool arrives_once;   // the network never duplicates its type
   };
 
   virtual ~Nodes() = default;

@@ -237,7 +237,9 @@ class Searcher::Worker {
     const Transition after = After(event);
     if (!after.possible || (after.IsIdleIn(situation_) && !every_edge_)) return;
     Take(event, i);
-    if (LeftOf(budgets_, Budgets::kRepeat) > 0 && (entries_[i] & 1) == 0) Repeat(i, draw);
+    if (LeftOf(budgets_, Budgets::kRepeat) > 0 && (entries_[i] & 1) == 0 &&
+        !nodes_.message(event.what).arrives_once)
+      Repeat(i, draw);
   }
 
   void Lose(std::size_t i) {

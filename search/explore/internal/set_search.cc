@@ -238,7 +238,8 @@ class SetSearcher {
     const Transition after = transitions_.After(visited_[visit], event);
     if (!after.possible || after.IsIdleIn(visited_[visit])) return;
     Try(visit, event, of_copy);
-    if (!of_copy) Try(visit, {Event::Kind::kRepeat, false, event.what, event.draw}, false);
+    if (!of_copy && !nodes_.message(event.what).arrives_once)
+      Try(visit, {Event::Kind::kRepeat, false, event.what, event.draw}, false);
   }
 
   // The networks of the visit that allow the event, without what it consumes.

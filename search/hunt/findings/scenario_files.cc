@@ -10,6 +10,8 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/files/files.h"
@@ -58,6 +60,24 @@ bool HasLostItsExam(scenario::Scenario scenario) {
 // Flexible scenarios and saved findings may skip steps.
 bool MustHaveEffects(const scenario::Scenario& scenario) {
   return !scenario.flexible.has_value() && !scenario.finding.has_value();
+}
+
+// Deleting a planted defect is one way to fix it. The others of a list stay planted. Returns a
+// note.
+std::string DropDeletedDefects(const ProtocolDriver& protocol, Scenario& scenario) {
+  if (!scenario.finding.has_value() || !scenario.expect.violation.empty()) return "";
+  std::vector<std::string> kept;
+  std::vector<std::string> deleted;
+  for (const auto& piece : absl::StrSplit(scenario.defect, ',', absl::SkipEmpty())) {
+    const std::string name(piece);
+    const bool exists = std::ranges::count(protocol.defects(), name, &DefectInfo::name) > 0;
+    (exists ? kept : deleted).push_back(name);
+  }
+  if (deleted.empty()) return "";
+  scenario.defect = absl::StrJoin(kept, ",");
+  return "The defect '" + absl::StrJoin(deleted, ",") +
+         "' no longer exists, so this ran without it. You can remove " +
+         (kept.empty() ? "the key." : "it from the key.");
 }
 
 std::string NoteOnKernel(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
@@ -235,16 +255,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   internal::SetAsideUnknownInvariants(protocol, *scenario);
   result.title = scenario->title;
   result.expected_violation = scenario->expect.violation;
-  // Deleting a planted defect is one way to fix it.
-  const auto defects = protocol.defects();
-  const bool has_lost_defect =
-      scenario->finding.has_value() && scenario->expect.violation.empty() &&
-      !scenario->defect.empty() &&
-      std::ranges::none_of(defects, [&](const auto& one) { return one.name == scenario->defect; });
-  const std::string of_defect =
-      has_lost_defect ? "The defect '" + std::exchange(scenario->defect, "") +
-                            "' no longer exists, so this ran without it. You can remove the key."
-                      : "";
+  const std::string of_defect = DropDeletedDefects(protocol, *scenario);
   const bool must_have_effects = MustHaveEffects(*scenario);
   const std::string of_kernel = NoteOnKernel(protocol, *scenario);
   const bool replays_search = search->run != 0;

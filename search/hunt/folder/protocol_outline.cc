@@ -21,6 +21,7 @@ class OutlinedProtocol final : public ProtocolDriver {
       : name_(std::move(name)), outline_(std::move(outline)) {
     for (const auto& [role, wipes] : outline_.roles)
       roles_.push_back({.name = role, .wipes = wipes});
+    if (Has("object-store") && !roles_.empty()) roles_[0].store = StoreKind::kConsistent;
     vocabulary_.roles = roles_;
     vocabulary_.actions = Has("actions") ? 1 : 0;
     vocabulary_.versions.newest = vocabulary_.versions.oldest + (Has("versions") ? 1 : 0);
@@ -93,15 +94,17 @@ ProtocolOutline OutlineOf(const ProtocolDriver& protocol) {
   outline.marks = NamesAs<std::string>(protocol.marks());
   outline.statuses = NamesAs<std::string>(protocol.statuses());
   for (const LayoutRole& role : vocabulary.roles) outline.roles.emplace_back(role.name, role.wipes);
-  const std::pair<const char*, bool> features[] = {{"actions", vocabulary.actions > 0},
-                                                   {"versions", vocabulary.versions.are_several()},
-                                                   {"binaries", StepsAreOpaque(vocabulary)},
-                                                   {"threads", HasThreads(vocabulary)},
-                                                   {"servers", HasServerFaults(vocabulary)},
-                                                   {"files", protocol.has_files()},
-                                                   {"wall-clock", protocol.has_wall_clock()},
-                                                   {"load", protocol.has_load()},
-                                                   {"disks", protocol.has_disks()}};
+  const std::pair<const char*, bool> features[] = {
+      {"actions", vocabulary.actions > 0},
+      {"versions", vocabulary.versions.are_several()},
+      {"binaries", StepsAreOpaque(vocabulary)},
+      {"threads", HasThreads(vocabulary)},
+      {"servers", HasServerFaults(vocabulary)},
+      {"object-store", HasObjectStore(vocabulary.roles)},
+      {"files", protocol.has_files()},
+      {"wall-clock", protocol.has_wall_clock()},
+      {"load", protocol.has_load()},
+      {"disks", protocol.has_disks()}};
   for (const auto& [feature, has_it] : features) {
     if (has_it) outline.features.emplace_back(feature);
   }

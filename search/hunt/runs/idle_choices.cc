@@ -58,6 +58,11 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
     case FaultKind::kRot:
       if (!shape.budget.restarts) return BudgetAllows("no restart");
       return unless(kind != FaultKind::kRot || shape.budget.rots > 0, BudgetAllows("no rot"));
+    case FaultKind::kStoreStaleLists:
+      return unless(shape.faults.RateOf(kind).has_value() ||
+                        std::ranges::count(protocol.vocabulary().roles, StoreKind::kStaleLists,
+                                           &LayoutRole::store) > 0,
+                    "the store's role does not have StoreKind::kStaleLists");
     case FaultKind::kSyncErrors:
       return unless(shape.syncs_fail,
                     internal::Hint("the nodes have no files, or do not declare kSyncsFail",
