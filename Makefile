@@ -238,6 +238,7 @@ test-old-programs:
 	  ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$) \
 	  a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$) \
 	  447b0c78 $(call few,templates/python$$) \
+	  edfee920 $(call few,examples/rust-library) \
 	  | xargs -P $(JOBS) -L 1 tests/package/old_programs.sh build/installed
 few = $(if $(filter few,$(OLD_PROGRAMS)),'$1',.)
 
@@ -258,9 +259,10 @@ bench: build
 	tools/bench_speed.sh build/release/cli/stampede
 	for protocol in vsr raft; do \
 	  tools/bench/long_runs.sh 8 '2000 20000 200000' build/release/cli/stampede hunt $$protocol || exit; done
-	@$(MAKE) --no-print-directory bench-cluster
+	@$(MAKE) --no-print-directory bench-compile bench-cluster
 
 bench-compile:
+	@tools/install-dependencies.sh bench
 	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
 	@tools/bench_compile.sh build/installed
 

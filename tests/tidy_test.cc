@@ -111,7 +111,8 @@ const std::vector<Ban>& Bans() {
 // that put the rooms together.
 bool IsFrontDoor(std::string_view path) {
   return path == "cli/main.cc" || path == "protocols/vsr_main.cc" || path == "testing/main.h" ||
-         path == "testing/declared_main.h" || path == "testing/check_main.h";
+         path == "testing/declared_main.h" || path == "testing/check_main.h" ||
+         path == "hosted/library/define_main.h";
 }
 
 // Which folders the files of a folder may include. A folder that is not listed may include all.

@@ -50,14 +50,18 @@ GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go
 
 # Debian's Rust, because other versions have other lints. `cargo clippy` would prefer rustup's.
 # Cargo writes a lock file beside the sources, so it gets copies.
-for example in rust-library rust-tokio; do
-  copy=build/rust/$example
+check_rust() (
+  cd "build/rust/$1" && PATH=/usr/bin:$PATH
+  cargo-fmt --all -- --check
+  cargo-clippy clippy --quiet --offline --workspace --target-dir ../target -- -D warnings
+)
+for folder in adapters/hosted/library/rust app/cli/templates/library-rust/standin examples/rust-tokio; do
+  copy=build/rust/$(basename $folder)
   rm -rf "$copy" && mkdir -p "$copy/.cargo"
-  tar -C "examples/$example" --exclude build --exclude Cargo.lock -c . | tar -C "$copy" -x
+  tar -C $folder --exclude build --exclude Cargo.lock -c . | tar -C "$copy" -x
   cp examples/rust-tokio/debian.toml "$copy/.cargo/config.toml"
-  (
-    cd "$copy" && PATH=/usr/bin:$PATH
-    cargo-fmt --all -- --check
-    cargo-clippy clippy --quiet --offline --workspace --target-dir ../target -- -D warnings
-  )
+  echo '[workspace]' >>"$copy/Cargo.toml"
+  check_rust "$(basename $folder)"
 done
+# The rest of the template builds only against an installed Stampede, so package.Library.rust compiles it.
+/usr/bin/rustfmt --edition 2021 --check app/cli/templates/library-rust/{build.rs,src/*.rs,tests/*.rs}

@@ -8,7 +8,7 @@
 # `wheel` installs what packs the command into a wheel for pip.
 # `cluster` installs what examples/cluster is run with, and `etcd` what it is measured against.
 # `postgresql` installs the database whose histories a test of `make test-nodes` checks.
-# `examples` installs what the examples sqlite, libraft and rust-library need, and `long` what the other long tests need.
+# `examples` installs what the examples sqlite and libraft and the Rust template need, and `long` what the other long tests need.
 # `bench` installs what counts instructions. `ci` installs ccache, and all that `.ci/run` starts with.
 # This is the one place that names what a build needs.
 set -euo pipefail

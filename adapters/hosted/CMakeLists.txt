@@ -10,14 +10,17 @@ stampede_library(hosted
     internal/calls.cc internal/content.cc internal/crash.cc internal/disk.cc internal/host.cc internal/journal.cc
     internal/sanitizers.cc internal/system_calls.cc internal/transport.cc internal/volume.cc
   DEPENDS
-    stampede::harness stampede::invariants absl::flat_hash_map absl::statusor)
+    stampede::harness stampede::invariants absl::flat_hash_map absl::statusor absl::symbolize)
 # A sanitizer calls them before it is set up, or while it holds its locks. They also read a seventh argument that the
 # caller may not have passed.
 set_source_files_properties(real_world.cc internal/calls.cc internal/sanitizers.cc internal/system_calls.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-fno-sanitize=all;-O2")
 
+add_subdirectory(library)
+
 stampede_test(host_test LONG SOURCES ../harness/client_test.cc coroutines_test.cc file_system_test.cc internal/transport_test.cc
-              DEPENDS stampede::hosted)
+              library/replicated_map_test.cc
+              DEPENDS stampede::hosted_library)
 
 if(STAMPEDE_BUILD_TESTS)
   include(CheckLinkerFlag)

@@ -199,6 +199,9 @@ struct Hosted : hosted::internal::ClientsOf<
       if (watch.failed_claim().empty()) throw;
     }
     out.Assert(watch.failed_claim().empty(), watch.failed_claim());
+    // Not in the claim, which stored scenarios expect word for word.
+    if (const std::string caller = out.logs() ? watch.DescribeCaller() : ""; !caller.empty())
+      out.Log("{}", caller);
   }
 
   template <hosted::internal::IsClientOf<Node> C>

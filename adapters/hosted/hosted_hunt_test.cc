@@ -197,6 +197,11 @@ TEST(HostedHunt, NamesCallsIntoTheRealWorld) {
   EXPECT_EQ(FoundInVaults("thread", 1), "hosted code starts no thread: pthread_create()");
 }
 
+TEST(HostedHunt, NamesTheCallerOfRandAndTheRemedy) {
+  EXPECT_THAT(ShowHunt(Hunt<Vaults>(OneRunWith("rand"))),
+              testing::ContainsRegex("the caller is .*Vault.*Env::Random"));
+}
+
 TEST(HostedHunt, RefusesFilesSocketsAndSleeps) {
   std::filesystem::remove(RealFile());
   for (const auto& [defect, call] : {std::pair("file", "creat"),

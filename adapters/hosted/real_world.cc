@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/debugging/symbolize.h"
 #include "stampede/core/internal/caveats.h"
 #include "stampede/hosted/internal/calls.h"
 #include "stampede/hosted/internal/system_calls.h"
@@ -136,6 +137,25 @@ bool RealCallWatch::Refuses(const char* claim) {
   current_->failed_claim_ = claim;
   CatchFatalSignals(true);
   return true;
+}
+
+void RealCallWatch::NoteCaller(const void* caller, bool is_random) {
+  if (current_->refusals_ > 0) return;
+  current_->caller_ = caller;
+  current_->is_random_ = is_random;
+}
+
+std::string RealCallWatch::DescribeCaller() const {
+  if (caller_ == nullptr) return "";
+  const RealCalls real;
+  std::array<char, 200> name{};
+  // The return address may be in the next function.
+  const bool is_known = absl::Symbolize(static_cast<const char*>(caller_) - 1, name.data(),
+                                        static_cast<int>(name.size()));
+  return "the caller is " + std::string(is_known ? name.data() : "a function without a symbol") +
+         (is_random_ ? ". Give it Env::Random() instead, or use `stampede new --library`, which "
+                       "redirects such calls"
+                     : "");
 }
 
 bool RealCallWatch::TrapSystemCalls(bool on) {

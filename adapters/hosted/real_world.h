@@ -5,6 +5,7 @@
 #define STAMPEDE_HOSTED_REAL_WORLD_H_
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace stampede::hosted {
@@ -30,6 +31,10 @@ class RealCallWatch {
   // Returns true if the call is forbidden, and then records `claim`, which must outlive the run.
   // If the code goes on to crash, exit or spin, the standard error gets the claim.
   static bool Refuses(const char* claim);
+  // The return address of the call that is about to be refused. REQUIRES: Forbids().
+  static void NoteCaller(const void* caller, bool is_random);
+  // Names the function that made the first refused call, and the remedy; empty if it is not known.
+  std::string DescribeCaller() const;
   static bool HasRefused() { return !FailedClaim().empty(); }
   // The claim of the first refused call; empty if there was none.
   std::string_view failed_claim() const { return failed_claim_; }
@@ -49,6 +54,8 @@ class RealCallWatch {
   bool allows_closing_ = false;
   std::uint64_t refusals_ = 0;
   std::string_view failed_claim_;
+  const void* caller_ = nullptr;
+  bool is_random_ = false;
 };
 
 // Makes hunts say which guards are off. A program without hosted nodes needs no guard.

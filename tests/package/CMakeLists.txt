@@ -23,7 +23,7 @@ package_test(FindPackage user_project installed -DBY=find_package)
 package_test(AddSubdirectory user_project "" -DBY=add_subdirectory)
 package_test(FetchContent user_project "" -DBY=fetch_content)
 set_tests_properties(package.FetchContent PROPERTIES DEPENDS package.AddSubdirectory)
-foreach(document your-own-protocol groups-and-parts)
+foreach(document your-own-protocol groups-and-parts object-store)
   package_test(Document.${document} document installed -DDOCUMENT=${PROJECT_SOURCE_DIR}/docs/${document}.md)
 endforeach()
 
@@ -32,9 +32,13 @@ package_test(New.replicated-log new_project installed -DKIND=replicated-log -DAL
 file(GLOB kinds RELATIVE ${PROJECT_SOURCE_DIR}/app/cli/templates ${PROJECT_SOURCE_DIR}/app/cli/templates/*/*.h)
 list(TRANSFORM kinds REPLACE "/.*" "")
 list(REMOVE_DUPLICATES kinds)
-list(REMOVE_ITEM kinds common replicated-log)
+list(REMOVE_ITEM kinds common replicated-log library-c)
 foreach(kind IN LISTS kinds)
   package_test(New.${kind} new_project projects -DKIND=${kind})
+endforeach()
+foreach(language c rust)
+  package_test(Library.${language} library installed -DLANGUAGE=${language})
+  set_tests_properties(package.Library.${language} PROPERTIES SKIP_REGULAR_EXPRESSION "is skipped")
 endforeach()
 
 file(GLOB examples RELATIVE ${PROJECT_SOURCE_DIR}/examples

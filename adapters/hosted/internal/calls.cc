@@ -151,9 +151,7 @@ std::int64_t Dispatch(Call call, const Arguments& arguments, const void* caller)
     return CallLibrary(call, arguments);
   }
   if (current_simulator != nullptr) return current_simulator(call, arguments);
-  if (!RealCallWatch::Forbids() || StaysInside(call, arguments))
-    return CallLibrary(call, arguments);
-  return KindOf(call) == CallKind::kLeaves ? LeaveBehind(call, arguments) : Refuse(call, arguments);
+  return CallOrRefuse(call, arguments, caller);
 }
 
 // The list of `words` ends with null. For execve the environment follows it.
@@ -186,6 +184,14 @@ CallKind KindOf(Call call) {
 
 const char* ClaimOf(Call call) {
   return kCalls[static_cast<std::size_t>(call)].claim;
+}
+
+std::int64_t CallOrRefuse(Call call, const Arguments& arguments, const void* caller) {
+  if (!RealCallWatch::Forbids() || StaysInside(call, arguments))
+    return CallLibrary(call, arguments);
+  if (KindOf(call) == CallKind::kLeaves) return LeaveBehind(call, arguments);
+  RealCallWatch::NoteCaller(caller, KindOf(call) == CallKind::kRandom);
+  return Refuse(call, arguments);
 }
 
 std::int64_t CallLibrary(Call call, const Arguments& arguments) {

@@ -51,6 +51,8 @@ const char* NameOf(Call call);
 CallKind KindOf(Call call);
 // "hosted code starts no thread: pthread_create()"; null if the call is harmless.
 const char* ClaimOf(Call call);
+// What the call does without a Simulator, for one that leaves it alone.
+std::int64_t CallOrRefuse(Call call, const Arguments& arguments, const void* caller = nullptr);
 // Makes the call of the C library, or of a sanitizer that overrides it too.
 std::int64_t CallLibrary(Call call, const Arguments& arguments);
 

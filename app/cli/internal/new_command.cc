@@ -78,13 +78,23 @@ bool IsLanguage(std::string_view kind) {
   return std::ranges::count(ProjectLanguages(), kind, &ProjectKind::name) > 0;
 }
 
+constexpr std::array<ProjectKind, 2> kLibraryKinds = {{
+    {"library-c", "a library in C", "sends-early"},
+    {"library-rust", "a library in Rust", "sends-early"},
+}};
+bool IsLibrary(std::string_view kind) {
+  return std::ranges::count(kLibraryKinds, kind, &ProjectKind::name) > 0;
+}
+
 // The templates of a project: the files of its kind, and the common files that they do not replace.
 std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   std::vector<ProjectTemplate> files;
   for (const std::string_view folder : {kind, std::string_view("common")}) {
     for (const ProjectTemplate& file : ProjectTemplates()) {
       const bool is_of_cpp = folder != kind && !file.path.ends_with("pull-request.yml");
-      if (file.folder != folder || (is_of_cpp && IsLanguage(kind))) continue;
+      if (file.folder != folder || (is_of_cpp && IsLanguage(kind)) ||
+          (folder != kind && IsLibrary(kind)))
+        continue;
       const bool replaced = std::any_of(files.begin(), files.end(),
                                         [&](const auto& other) { return other.path == file.path; });
       if (!replaced) files.push_back(file);
@@ -98,6 +108,7 @@ bool IsCode(std::string_view path) {
 
 absl::StatusOr<ProjectKind> KindNamed(std::string_view name) {
   if (IsLanguage(name)) return *std::ranges::find(ProjectLanguages(), name, &ProjectKind::name);
+  if (IsLibrary(name)) return *std::ranges::find(kLibraryKinds, name, &ProjectKind::name);
   std::vector<std::string_view> names;
   for (const ProjectKind& kind : ProjectKinds()) {
     if (kind.name == name) return kind;
@@ -120,13 +131,19 @@ struct NewOptions {
   std::string name;
   std::string kind;
   std::string language = "c++";
+  std::string library;
 };
 
 absl::Status CheckChoice(const NewOptions& options) {
+  if (!options.library.empty()) {
+    return options.kind.empty() && !IsLanguage(options.language)
+               ? absl::OkStatus()
+               : absl::InvalidArgumentError("--library goes without --protocol and --language");
+  }
   if (IsLanguage(options.language) == options.kind.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(
       options.kind.empty()
-          ? "--protocol is required, or --language python, go or binary"
+          ? "--protocol is required, or --language python, go or binary, or --library c or rust"
           : "--protocol is for C++: in " + options.language + " there is one kind of project");
 }
 
@@ -160,8 +177,15 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
     return RefuseInput(
         absl::NotFoundError("the Go module is not in " + package + ": reinstall Stampede"));
   }
-  const auto project =
-      WriteNewProject(".", options.name, options.kind.empty() ? options.language : options.kind);
+  const std::string kind = !options.library.empty() ? "library-" + options.library
+                           : options.kind.empty()   ? options.language
+                                                    : options.kind;
+  const std::string crate = internal::PackageFolder("rust");
+  if (kind == "library-rust" && !std::filesystem::exists(crate + "/Cargo.toml")) {
+    return RefuseInput(absl::NotFoundError("the Rust crate is not in " + crate +
+                                           ": use the command that `make install` installs"));
+  }
+  const auto project = WriteNewProject(".", options.name, kind);
   if (!project.ok()) return RefuseInput(project.status());
   if (is_go) {
     const absl::Status copied = CopyGoModule(package, project->folder + "/third_party/stampede");
@@ -179,6 +203,11 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
             << "  cd " << options.name << "\n";
   if (IsLanguage(project->kind.name)) {
     SayHowToHuntNode(*project, stampede);
+    return kNothingFound;
+  }
+  if (kind == "library-rust") {
+    std::cout << "  cargo test\n  cargo run -- hunt --defect " << project->kind.defect
+              << "\n\nSee README.md for how to connect your library.\n";
     return kNothingFound;
   }
   std::cout << "  cmake -B build && cmake --build build -j 2\n"
@@ -249,14 +278,19 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
     return absl::InvalidArgumentError("a project of this kind cannot be called '" + name + "': " +
                                       names->type + " is already used in the generated code");
   }
+  if (IsLibrary(kind->name) && names->program == "standin")
+    return absl::InvalidArgumentError("'standin' is the name of the project's stand-in library");
   NewProject project{parent + "/" + name, *names, *kind, {}};
   if (auto status = CheckIsFree(project.folder); !status.ok()) return status;
 
   const std::string guard = absl::AsciiStrToUpper(names->program);
+  const std::string crate =
+      Replaced(internal::PackageFolder("rust"), {{"\\", "\\\\"}, {"\"", "\\\""}});
   const auto fill = [&](std::string_view text) {
     return Replaced(text, {{"ProtocolName", names->type},
                            {"protocol_name", names->program},
                            {"PROTOCOL_NAME", guard},
+                           {"stampede-crate-folder", crate},
                            {"project-packages", {kind->packages.data(), kind->packages.size()}},
                            {"planted-defect", {kind->defect.data(), kind->defect.size()}}});
   };
@@ -281,6 +315,10 @@ CommandWork NewCommand(Subcommand& command, const CommandContext& context) {
       .Add("--language", options->language,
            "The language of the nodes. binary: an unmodified server in any language")
       .OneOf({"c++", "python", "go", "binary"});
+  command
+      .Add("--library", options->library,
+           "For a replication library without I/O, in this language. See docs/libraries.md")
+      .OneOf({"c", "rust"});
   return {.run = [options, &context] { return MakeProject(*options, context.program); },
           .check = [options] { return CheckChoice(*options); }};
 }

@@ -1,0 +1,157 @@
+//! The Rust side of `stampede/hosted/library/api.h`.
+
+use crate::panics::{self, guard};
+use crate::{Node, Status};
+use std::ffi::{c_void, CString};
+use std::os::raw::{c_char, c_int};
+use std::os::unix::ffi::OsStringExt;
+use std::{process, ptr, slice, str};
+
+#[repr(C)]
+#[derive(Clone, Copy)]
+pub struct Bytes {
+    data: *const u8,
+    size: usize,
+}
+
+impl Bytes {
+    /// The bytes must stay valid for `'a`.
+    pub unsafe fn as_slice<'a>(self) -> &'a [u8] {
+        slice_of(self.data, self.size)
+    }
+}
+
+/// An empty range of C++ may be null, but a slice may not.
+unsafe fn slice_of<'a, T>(data: *const T, size: usize) -> &'a [T] {
+    match size {
+        0 => &[],
+        _ => slice::from_raw_parts(data, size),
+    }
+}
+
+#[repr(C)]
+struct RawStatus {
+    term: u64,
+    ballot_node: c_int,
+    vote: c_int,
+    leading: bool,
+    serving: bool,
+    recovering: bool,
+    last: u64,
+    committed: u64,
+    digest: u64,
+    epoch: u64,
+    voters: u64,
+    pending_voters: u64,
+}
+
+#[repr(C)]
+struct Functions {
+    start: unsafe extern "C" fn(*const Bytes, usize) -> *mut c_void,
+    receive: unsafe extern "C" fn(*mut c_void, c_int, c_int, Bytes),
+    tick: unsafe extern "C" fn(*mut c_void),
+    propose: unsafe extern "C" fn(*mut c_void, Bytes) -> bool,
+    status: unsafe extern "C" fn(*mut c_void, &mut RawStatus),
+    free: unsafe extern "C" fn(*mut c_void),
+}
+
+extern "C" {
+    fn stampede_library_main(argc: c_int, argv: *mut *mut c_char, all: *const c_void) -> c_int;
+    pub fn stampede_id() -> c_int;
+    pub fn stampede_nodes() -> c_int;
+    pub fn stampede_send(to: c_int, kind: c_int, data: *const u8, size: usize);
+    pub fn stampede_store(data: *const u8, size: usize);
+    pub fn stampede_clear_records();
+    pub fn stampede_apply(index: u64, data: *const u8, size: usize);
+    pub fn stampede_applied() -> u64;
+    pub fn stampede_snapshot() -> Bytes;
+    pub fn stampede_restore(data: *const u8, size: usize);
+    pub fn stampede_fail(claim: *const u8, size: usize);
+    pub fn stampede_is_planted(defect: *const c_char) -> bool;
+    pub fn stampede_is_in_node() -> bool;
+    pub fn stampede_logs() -> bool;
+    #[cfg(has_backtrace)]
+    pub fn stampede_with_real_world(call: unsafe extern "C" fn(*mut c_void), argument: *mut c_void);
+}
+
+/// A number that is too large stays so, and Stampede reports it.
+pub fn int(number: usize) -> c_int {
+    number.try_into().unwrap_or(c_int::MAX)
+}
+
+// After a panic Stampede makes no further call for that node.
+
+unsafe extern "C" fn start<N: Node>(records: *const Bytes, count: usize) -> *mut c_void {
+    let records = slice_of(records, count).iter();
+    let records: Vec<&[u8]> = records.map(|record| record.as_slice()).collect();
+    guard(|| Box::into_raw(Box::new(N::start(&records))).cast()).unwrap_or(ptr::null_mut())
+}
+
+unsafe extern "C" fn receive<N: Node>(node: *mut c_void, from: c_int, _: c_int, message: Bytes) {
+    guard(|| (*node.cast::<N>()).receive(from as usize, message.as_slice()));
+}
+
+unsafe extern "C" fn tick<N: Node>(node: *mut c_void) {
+    guard(|| (*node.cast::<N>()).tick());
+}
+
+unsafe extern "C" fn propose<N: Node>(node: *mut c_void, command: Bytes) -> bool {
+    let command = str::from_utf8(command.as_slice());
+    guard(|| (*node.cast::<N>()).propose(command.expect("commands are text"))).unwrap_or(true)
+}
+
+unsafe extern "C" fn status<N: Node>(node: *mut c_void, raw: &mut RawStatus) {
+    let mut status = Status {
+        term: 0,
+        ballot_node: None,
+        vote: None,
+        leading: false,
+        serving: raw.serving,
+        recovering: false,
+        last: 0,
+        committed: raw.committed,
+        digest: raw.digest,
+        epoch: 0,
+        voters: Vec::new(),
+        pending_voters: Vec::new(),
+    };
+    guard(|| (*node.cast::<N>()).status(&mut status));
+    let bits = |nodes: &[usize]| nodes.iter().fold(0, |all, &node| all | 1 << node.min(63));
+    *raw = RawStatus {
+        term: status.term,
+        ballot_node: status.ballot_node.map_or(-1, int),
+        vote: status.vote.map_or(-1, int),
+        leading: status.leading,
+        serving: status.serving,
+        recovering: status.recovering,
+        last: status.last,
+        committed: status.committed,
+        digest: status.digest,
+        epoch: status.epoch,
+        voters: bits(&status.voters),
+        pending_voters: bits(&status.pending_voters),
+    };
+}
+
+unsafe extern "C" fn free<N: Node>(node: *mut c_void) {
+    guard(|| drop(Box::from_raw(node.cast::<N>())));
+}
+
+/// Runs the command line: `hunt`, `replay`, `save`, `run` and the others.
+pub fn main<N: Node>() -> ! {
+    panics::install_hook();
+    let words = std::env::args_os().map(|word| CString::new(word.into_vec()).unwrap_or_default());
+    let mut argv: Vec<*mut c_char> = words.map(CString::into_raw).collect();
+    let argc = int(argv.len());
+    argv.push(ptr::null_mut());
+    let functions = Functions {
+        start: start::<N>,
+        receive: receive::<N>,
+        tick: tick::<N>,
+        propose: propose::<N>,
+        status: status::<N>,
+        free: free::<N>,
+    };
+    let functions: *const Functions = &functions;
+    process::exit(unsafe { stampede_library_main(argc, argv.as_mut_ptr(), functions.cast()) })
+}
