@@ -18,7 +18,11 @@ std::optional<RunDifference> DifferenceOfStep(std::uint64_t step, const std::str
   difference.input = of_step["name"].get<std::string>();
   difference.ended = first.empty() || second.empty();
   if (!difference.ended) {
-    difference.fields = FieldDifferences(of_step, *ParseJson(second), kMostFields);
+    Json other = *ParseJson(second);
+    difference.fields = FieldDifferences(of_step, other, kMostFields);
+    // Libraries log addresses. No fingerprint covers the log, so the cause is in a later step.
+    if (of_step.contains("log")) other["log"] = of_step["log"];
+    if (other == of_step) return std::nullopt;
   }
   return difference;
 }

@@ -30,7 +30,7 @@ struct RunDifference {
 };
 
 // Compares the texts of one step in two runs (see SeededRuns::StepTexts). An empty text means that
-// the run has ended. Returns nullopt if the texts are equal.
+// the run has ended. Returns nullopt if the texts are equal, or differ only in their log lines.
 std::optional<RunDifference> DifferenceOfStep(std::uint64_t step, const std::string& first,
                                               const std::string& second);
 

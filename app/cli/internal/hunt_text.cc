@@ -19,7 +19,7 @@ const char* UsualSourcesOfChance() {
   switch (internal::LanguageOfNodes()) {
     case internal::NodeLanguage::kCpp:
       return "no static variables,\nno clock, no std::rand(), no addresses, no hash map iteration "
-             "order";
+             "order,\nno padding of structs in messages or records";
     case internal::NodeLanguage::kPython:
       return "no library state,\nno id(), no iteration over sets of objects, no clock or "
              "randomness from an extension module";

@@ -22,7 +22,8 @@ std::optional<RunDifference> DifferenceBetween(std::uint64_t run_seed, const See
       if (both && Fingerprint(here[step]) == (*there)[step]) continue;
       const auto text = step < there->size() ? peer.StepText(step + 1) : std::string();
       if (!text.ok()) return std::nullopt;
-      return DifferenceOfStep(step + 1, step < here.size() ? here[step] : "", *text);
+      auto difference = DifferenceOfStep(step + 1, step < here.size() ? here[step] : "", *text);
+      if (difference.has_value()) return difference;
     }
   }
   return std::nullopt;
