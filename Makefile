@@ -259,7 +259,7 @@ bench: build
 	tools/bench_speed.sh build/release/cli/stampede
 	for protocol in vsr raft; do \
 	  tools/bench/long_runs.sh 8 '2000 20000 200000' build/release/cli/stampede hunt $$protocol || exit; done
-	@$(MAKE) --no-print-directory bench-compile bench-cluster
+	@$(MAKE) --no-print-directory bench-cluster
 
 bench-compile:
 	@tools/install-dependencies.sh bench

@@ -100,11 +100,12 @@ INSTANTIATE_TEST_SUITE_P(Every, FaultKindTest, testing::ValuesIn([] {
                            std::vector<FaultKind> kinds;
                            for (std::size_t i = 0; i < kFaultKindCount; ++i) {
                              const auto kind = static_cast<FaultKind>(i);
-                             // faults_hunt_test.cc and tests/nodes have those.
+                             // faults_hunt_test.cc, tests/nodes and lsm_test.cc have those.
                              if (!IsOfCrashedFiles(kind) && kind != FaultKind::kUpgrade &&
                                  kind != FaultKind::kStall && kind != FaultKind::kAction &&
                                  kind != FaultKind::kTwin && kind != FaultKind::kLie &&
-                                 !IsOfServers(kind))
+                                 !IsOfServers(kind) &&
+                                 internal::RowOf(kind).needs != internal::FaultNeeds::kObjectStore)
                                kinds.push_back(kind);
                            }
                            return kinds;

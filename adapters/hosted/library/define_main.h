@@ -81,7 +81,11 @@ struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
                                 const Connectivity& links,
                                 std::span<const ReplicaSummary> summaries) {
     if (!STAMPEDE_LASTING_FAULTS && links.anything_lasts()) return {};
-    if (kProgress == "whole-network" && (!links.whole() || links.loses())) return {};
+    // Not links.whole(), for which a node that has stopped for ever has broken links.
+    for (const NodeId node : links.running()) {
+      const bool is_whole = links.InTouchWith(node) == links.running() && !links.loses();
+      if (kProgress == "whole-network" && !is_whole) return {};
+    }
     return kProgress == "led-majority" ? LedMajority(members, links, summaries)
                                        : ConnectedMajority(members, links);
   }
