@@ -181,7 +181,7 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 15517595375058399996u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 15816721625019903813u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 7943803463430683049u);
 }
 
 }  // namespace

@@ -92,7 +92,7 @@ constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
     {.strategy = Strategy::kMarathons, .share = 0, .make = Make<MarathonAdversary>, .per_group = false, .length = 16,
      .think = {500, 3'999}, .fewest_replicas = kMillion, .brief = 0, .every = 250, .remainder = 143},
     {.strategy = Strategy::kStragglers, .share = 0, .make = Make<StragglerAdversary>, .needs = {FaultKind::kHold},
-     .per_group = false, .length = 2, .think = {1'000, 15'999}, .every = 50, .remainder = 46},
+     .per_group = false, .length = 2, .think = {1'000, 15'999}},  // StrategyOfRun() gives it runs
 }};
 // clang-format on
 static_assert(std::ranges::is_sorted(kStrategyRows, {}, &StrategyRow::strategy));
@@ -175,8 +175,8 @@ RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most)
   shape.fewest_replicas = draw.Flip("fewest replicas", row.fewest_replicas);
   shape.middle_replicas = timeless && draw.Flip("middle replicas", kMillion / 8 * 7);
   shape.most_clients = draw.Flip("most clients", kMillion / 2);
-  // A strategy with a turn has too few runs to spend one on reads alone.
-  shape.drawn_mix = row.every == 0 && draw.Flip("drawn mix", kMillion / 2);
+  // A strategy without a share has too few runs to spend one on reads alone.
+  shape.drawn_mix = row.share > 0 && draw.Flip("drawn mix", kMillion / 2);
   shape.two_kinds = draw.Flip("two kinds", kMillion / 2);
   shape.one_kind = draw.Flip("one kind", kMillion / 6);
   shape.ordered = draw.Flip("ordered", kMillion / 8);

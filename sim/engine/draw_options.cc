@@ -224,6 +224,11 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
       !MissingFor(named, settings.profile.faults).has_value() && !(timed && IsTimeless(named));
   if (settings.base == nullptr) return possible ? named : Strategy::kSprints;
   const ProtocolFacts& facts = settings.base->facts();
+  // For Raft and VSR, stragglers cost events and found nothing that other strategies miss.
+  if (facts.has_object_store && named == Strategy::kWalks && !settings.strategy.has_value() &&
+      !MissingFor(Strategy::kStragglers, settings.profile.faults).has_value() &&
+      Chance(SubKey(seed, "straggler"), kMillion / 2))
+    return Strategy::kStragglers;
   // Hunts of a protocol with its own clients make many runs, and mostly look for bugs of order.
   const std::uint32_t kept = named == Strategy::kLosses ? kMillion / 4 : kMillion / 8;
   if (PacedAdversary::HealsByItself(named) && !settings.strategy.has_value() &&

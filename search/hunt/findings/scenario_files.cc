@@ -64,7 +64,7 @@ bool MustHaveEffects(const scenario::Scenario& scenario) {
 
 // Deleting a planted defect is one way to fix it. The others of a list stay planted. Returns a
 // note.
-std::string DropDeletedDefects(const ProtocolDriver& protocol, Scenario& scenario) {
+std::string DropDeletedDefects(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
   if (!scenario.finding.has_value() || !scenario.expect.violation.empty()) return "";
   std::vector<std::string> kept;
   std::vector<std::string> deleted;
