@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
 #include <variant>
 
 #include "stampede/core/fields.h"
@@ -33,20 +34,25 @@ inline constexpr bool kHearsOfBreaks = requires(Message& message) {
 namespace internal {
 
 template <class P, class Type>
-concept ArrivesOnce = requires {
-  requires Type::kIsStoreRequest;
+constexpr bool ArrivesOnce() {
+  if constexpr (requires { Type::kIsHarnessRequest; }) {
+    // False, and not an error, if the protocol chooses its workload at run time.
+    return requires {
+      requires std::bool_constant<P::Harness().at_most_once>::value;
+    };
+  } else {
+    return requires {
+      Type::kIsStoreRequest;
+    };
+  }
 }
-|| requires {
-  requires Type::kIsHarnessRequest && P::Harness()
-  .at_most_once;
-};
 
 // By the index of a message's type: whether the network never duplicates it.
 template <class P, class Message = typename P::Message>
 inline constexpr std::array<bool, 0> kArrivesOnce = {};
 template <class P, class... Types>
 inline constexpr std::array<bool, sizeof...(Types)> kArrivesOnce<P, std::variant<Types...>> = {
-    ArrivesOnce<P, Types>...};
+    ArrivesOnce<P, Types>()...};
 
 }  // namespace internal
 }  // namespace stampede

@@ -43,7 +43,7 @@ struct Streams {
   FILE* out;
   FILE* errors;
 };
-const Streams real_streams = {stdout, stderr};
+const Streams kRealStreams = {stdout, stderr};
 
 }  // namespace
 
@@ -90,7 +90,7 @@ void Redirects::Enter() {
       if (stream != nullptr) setvbuf(stream, nullptr, _IONBF, 0);
       return stream == nullptr ? real : stream;
     };
-    return Streams{open(real_streams.out), open(real_streams.errors)};
+    return Streams{open(kRealStreams.out), open(kRealStreams.errors)};
   }();
   stdout = streams.out;
   stderr = streams.errors;
@@ -103,8 +103,8 @@ void Redirects::Leave() {
   current_simulator = nullptr;
   entered = nullptr;
   SwapThreadLocals();
-  stdout = real_streams.out;
-  stderr = real_streams.errors;
+  stdout = kRealStreams.out;
+  stderr = kRealStreams.errors;
 }
 
 // Another thread may print while this one has replaced the streams.

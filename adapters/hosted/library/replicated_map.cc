@@ -12,7 +12,6 @@
 namespace stampede::hosted::internal {
 namespace {
 
-using harness::OperationType;
 using harness::Outcome;
 using Words = std::vector<absl::string_view>;
 
