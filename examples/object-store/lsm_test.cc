@@ -16,8 +16,8 @@ TEST(Lsm, DefectsAreFound) {
 }
 TEST(Lsm, TwoDefectsArePlantedAtOnce) {
   const auto hunt = stampede::Hunt<Lsm>({.runs = 200,
-                                         .keep_going = true,
                                          .choices = {.defect = "no-fence,collects-new-tables"},
+                                         .keep_going = true,
                                          .shrink_for = {}});
   const std::string text = stampede::ShowHunt(hunt);
   EXPECT_NE(text.find("linearizability"), std::string::npos) << text;

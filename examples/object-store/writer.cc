@@ -23,7 +23,7 @@ struct WriterStep {
                           !Has(Defect::kOverwritesWal)},
          purpose);
   }
-  void Answer(harness::Result result) {
+  void Answer(const harness::Result& result) {
     const harness::Request& request = self.queue.front();
     out.Send(stampede::NodeId::Client(request.client), harness::Reply{request.number, result});
     self.queue.pop_front();
