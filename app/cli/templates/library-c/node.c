@@ -3,7 +3,7 @@
 
 #include "config.h"
 #include "stampede/hosted/library/api.h"
-#include "standin.h"
+#include "standin/standin.h"
 
 enum { STAMPEDE_MESSAGES };
 
