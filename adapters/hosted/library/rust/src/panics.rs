@@ -60,7 +60,8 @@ fn stack() -> Vec<String> {
         unsafe { ffi::stampede_with_real_world(capture, (&mut text as *mut String).cast()) }
     }
     // A frame is a line "12: function", and with debug information a line "at file:line:column".
-    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    let of_node = |line: &&str| !line.contains("stampede::panics::guard");
+    let lines: Vec<&str> = text.lines().map(str::trim).take_while(of_node).collect();
     let frames = lines.windows(2).filter_map(|pair| {
         let function = pair[0].split_once(": ")?.1;
         let place = pair[1].strip_prefix("at ")?.rsplit_once(':')?.0;
