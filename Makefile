@@ -47,7 +47,7 @@ help:
 	@echo 'make install [PREFIX=/usr/local]   the command, its documents and the libraries'
 	@echo 'make pgo                       build/pgo/cli/stampede: a faster command, trained on hunts; needs gcc'
 	@echo 'make bench                     benchmarks'
-	@echo 'make bench-check               the speed of history checking: the tables of docs/checking.md and transactions.md'
+	@echo 'make bench-check               the speed of history checking: two tables of tools/bench/README.md'
 	@echo 'make bench-compile             how long a new project takes to build, and to build again after an edit'
 	@echo 'make bench-regressions         whether saved findings still notice their bugs after edits'
 	@echo 'make bench-findings            the size, cost and explanations of findings'

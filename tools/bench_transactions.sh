@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints how long `stampede check` takes for histories of transactions: the table of docs/transactions.md.
+# Prints how long `stampede check` takes for histories of transactions: a table of tools/bench/README.md.
 #   tools/bench_transactions.sh build/release/cli/stampede
 set -euo pipefail
 export LC_ALL=C
