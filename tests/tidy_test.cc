@@ -524,7 +524,13 @@ TEST(SourceTree, HasNoUnfinishedWork) {
   ExpectNone(UnfinishedWork);
 }
 TEST(SourceTree, IncludesEveryHeader) {
-  ExpectNone(HeadersNobodyIncludes(Files()));
+  // That script writes sources for users' projects.
+  const std::string script = "tools/cmake/StampedeProtocol.cmake";
+  std::ostringstream text;
+  text << std::ifstream(Root() / script).rdbuf();
+  std::vector<File> files = Files();
+  files.push_back({script, text.str()});
+  ExpectNone(HeadersNobodyIncludes(files));
 }
 TEST(SourceTree, SaysNothingInTwoRooms) {
   ExpectNone(PassagesInTwoRooms(Files()));
