@@ -27,8 +27,8 @@ page() {  # PROTOCOL
   "$program" list defects "$1" | while IFS= read -r line && IFS= read -r source; do
     name=$(awk '{ print $1 }' <<<"$line")
     what=$(sed -E 's/^  [^ ]+ +//' <<<"$line")
-    violates=$(sed -E 's/.*; (violates |(harmless): .*|(harmless to clients), but violates (.*))/\2\4/' <<<"$source")
-    source=$(sed -E 's/^ +//; s/^number [0-9]+, //; s/; (violates|harmless).*//
+    violates=$(sed -E 's/(^ +|.*; )(violates |(harmless): .*|(harmless to clients), but violates (.*))/\3\5/' <<<"$source")
+    source=$(sed -E 's/^ +//; s/^number [0-9]+, //; s/(^|; )(violates|harmless).*//
       s/^a mistake easily made$//; s/^so that its invariant has a defect to see$/-/' <<<"$source")
     echo "| \`$name\` | $what | $violates | $source | $(scenarios_of "$1" "$name") |"
   done
