@@ -5,7 +5,9 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
@@ -41,9 +43,10 @@ struct RunOutcome {
   std::optional<Violation> violation;
   bool undecided = false;  // no violation was found, but some check gave up without a verdict
   internal::RunNotes notes = {};
-  std::vector<MessageLie> lies = {};  // that have changed a message
+  std::vector<MessageLie> lies = {};             // that have changed a message
+  std::vector<std::string> unknown_fields = {};  // that stated lies name: "Vote.view"
   STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes,
-                  lies)
+                  lies, unknown_fields)
 
   bool halted() const { return ending == Ending::kHalted; }
 };

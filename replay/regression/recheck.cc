@@ -309,8 +309,7 @@ class Rechecker {
                                                   : " steps, besides those with unknown names.");
     for (const MessageLie& lie : scenario_.byzantine.lies) {
       if (std::ranges::count(first_.result.run.lies, lie) == 0)
-        absl::StrAppend(&text, " The lie in ", lie.Link(),
-                        " was never told: check the names of its fields.");
+        absl::StrAppend(&text, " The lie in ", lie.Link(), " was never told.");
     }
     if (!searched_.empty())
       absl::StrAppend(&text, " Searched ", absl::StrJoin(searched_, ", "), ".");
@@ -325,6 +324,10 @@ class Rechecker {
   }
 
   std::string WhyStepsDoNotFit() const {
+    if (const auto& fields = first_.result.run.unknown_fields; !fields.empty()) {
+      return absl::StrCat("A lie names the field '", absl::StrJoin(fields, "' and '"),
+                          "', which does not exist. Rename it in the file, or remove the lie.");
+    }
     if (!is_saved()) {
       return has_whole_run_ || expects_violation() ? ""
                                                    : "In no variation did all steps take effect. "

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/value_writer.h"
 #include "stampede/core/show.h"
 #include "stampede/sim/adversaries/named_draws.h"
@@ -29,6 +30,23 @@ class FlatWriter final : public ValueWriter {
   }
   static FlatFields Of(const Liar::Message& message) { return Of(message.type, message.write); }
 
+  // The paths of `lie` that lead into a struct of the message, to a field that it lacks. An absent
+  // element, key or alternative may be in another message of this type.
+  static std::vector<std::string> UnknownPaths(const Liar::Message& message,
+                                               const MessageLie& lie) {
+    FlatWriter writer;
+    writer.type_ = message.type;
+    writer.notes_structs_ = true;
+    message.write(writer);
+    std::vector<std::string> unknown;
+    for (const FlatFields* fields : {&lie.with, &lie.says}) {
+      for (const auto& [path, value] : *fields) {
+        if (writer.Lacks(path)) unknown.push_back(path);
+      }
+    }
+    return unknown;
+  }
+
   void Null() override { Add("null"); }
   void Bool(bool value) override { Add(Show(value)); }
   void Signed(std::int64_t value) override { Add(std::to_string(value)); }
@@ -38,7 +56,10 @@ class FlatWriter final : public ValueWriter {
   void Node(NodeId value) override { Add(value.ToString()); }
   void BeginList() override { open_.push_back({NextPath(), true}); }
   void BeginObject() override { open_.push_back({NextPath(), false}); }
-  void Key(std::string_view name) override { key_ = name; }
+  void Key(std::string_view name) override {
+    key_ = name;
+    if (notes_structs_) structs_[open_.back().path].insert(key_);
+  }
   void NextIsKey() override { is_key_ = open_.back().is_map = true; }
   void BeginAlternative(std::string_view name, std::size_t index) override {
     const bool is_own_type = open_.empty() && name == type_;
@@ -63,6 +84,16 @@ class FlatWriter final : public ValueWriter {
   static std::string Joined(const std::string& path, const std::string& name) {
     return path.empty() ? name : path + "." + name;
   }
+  bool Lacks(const std::string& path) const {
+    std::string parent;
+    for (const absl::string_view part : absl::StrSplit(path, '.')) {
+      const std::string name(part);
+      const auto names = structs_.find(parent);
+      if (names != structs_.end() && !names->second.contains(name)) return true;
+      parent = Joined(parent, name);
+    }
+    return false;
+  }
   std::string NextPath() {
     if (open_.empty()) return "";
     const std::size_t index = open_.back().size++;
@@ -74,9 +105,11 @@ class FlatWriter final : public ValueWriter {
 
   std::string_view type_;
   FlatFields fields_;
+  std::map<std::string, std::set<std::string>> structs_;  // the names of their fields, by path
   std::vector<Container> open_;
   std::string key_;
   bool is_key_ = false;
+  bool notes_structs_ = false;
 };
 
 FlatFields ChangedFields(FlatFields now, const FlatFields& before) {
@@ -103,6 +136,7 @@ std::string Liar::Consider(const ByzantineOptions& options, const Message& messa
     if (lie.type != message.type || lie.from != message.from ||
         lie.to.value_or(message.to) != message.to)
       continue;
+    if (checked_.insert(&lie - options.lies.data()).second) CheckFields(lie, message);
     if (std::string sentence = Tell(lie, message); !sentence.empty()) return sentence;
   }
   if (options.lie_salt == 0) return "";
@@ -138,6 +172,13 @@ std::optional<std::uint64_t> Liar::DrawBits(std::uint64_t salt, const Message& m
   const auto is_of_type = [&](const Told& one) { return one.lie.type == message.type; };
   if (!lies || std::ranges::count_if(told_, is_of_type) >= kMaxLiesOfType) return std::nullopt;
   return BitsOfVariant(Below(round.Bits("variant"), kLieVariants));
+}
+
+void Liar::CheckFields(const MessageLie& lie, const Message& message) {
+  for (const std::string& path : FlatWriter::UnknownPaths(message, lie)) {
+    const std::string field = lie.type + "." + path;
+    if (std::ranges::count(unknown_fields_, field) == 0) unknown_fields_.push_back(field);
+  }
 }
 
 // The hook may change more than the lie states, such as a signature. The fewest changes win.

@@ -5,9 +5,11 @@
 #ifndef STAMPEDE_SIM_BYZANTINE_LIAR_H_
 #define STAMPEDE_SIM_BYZANTINE_LIAR_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,7 +46,10 @@ class Liar {
 
   // The lies that have changed a message in this run.
   std::vector<MessageLie> told() const;
-  // Adds the latest of them to a violation.
+  // The paths in stated lies that name a field which their message type lacks: "Vote.view". A lie
+  // is checked against the first message on its link.
+  const std::vector<std::string>& unknown_fields() const { return unknown_fields_; }
+  // Adds the latest lies to a violation.
   void Explain(Violation& violation) const;
 
  private:
@@ -54,12 +59,15 @@ class Liar {
     std::uint64_t step = 0;
   };
 
+  void CheckFields(const MessageLie& lie, const Message& message);
   std::string Tell(const MessageLie& lie, const Message& message);
   std::string Note(const MessageLie& lie, const FlatFields& truth, const Message& message);
   std::optional<std::uint64_t> DrawBits(std::uint64_t salt, const Message& message,
                                         std::uint64_t content) const;
 
   std::vector<Told> told_;
+  std::set<std::ptrdiff_t> checked_;  // the stated lies whose fields were checked, by index
+  std::vector<std::string> unknown_fields_;
   // By hash of a link and a message: the place of its random lie in told_, if it has one.
   std::map<std::uint64_t, std::optional<std::size_t>> decided_;
 };

@@ -346,6 +346,7 @@ RunOutcome CheckedRun::outcome() const {
   outcome.fingerprint = world_->fingerprint();
   outcome.end = world_->now();
   outcome.lies = world_->nodes().liar().told();
+  outcome.unknown_fields = world_->nodes().liar().unknown_fields();
   outcome.undecided = !outcome.violation.has_value() &&
                       (outcome.ending == Ending::kExcused || checks_->undecided());
   checks_->AddNotes(outcome.notes);

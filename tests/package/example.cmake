@@ -25,22 +25,30 @@ if(DEFINED round_trip_${EXAMPLE})
       ${round_trip_${EXAMPLE}})
 endif()
 
-# A saved finding fails while one of its defects causes it, whatever has become of the others.
-if(EXAMPLE STREQUAL object-store)
-  new_folder(two-defects)
-  file(READ ${SOURCE}/examples/object-store/scenarios/stalled-write.json scenario)
+# Turns a scenario of the example into a saved finding with these defects, and with `old` replaced by `new`.
+function(expect_of_saved_finding exit_code program name defects old new)
+  new_folder(saved-${EXAMPLE})
+  file(READ ${SOURCE}/examples/${EXAMPLE}/scenarios/${name}.json scenario)
   string(JSON scenario REMOVE "${scenario}" without_defect)
   string(JSON scenario SET "${scenario}" expect [["pass"]])
   string(JSON scenario SET "${scenario}" finding [[{"violates": "linearizability"}]])
-  foreach(defects trusts-free-slot,collects-new-tables deleted,trusts-free-slot)
-    string(JSON scenario SET "${scenario}" defect "\"${defects}\"")
-    file(WRITE ${work}/saved.json "${scenario}")
-    execute_process(COMMAND ${projects}/build/examples/object-store/lsm run ${work}/saved.json
-                    RESULT_VARIABLE result OUTPUT_VARIABLE output ERROR_VARIABLE output)
-    if(NOT result EQUAL 1)
-      message(FATAL_ERROR "a saved finding with ${defects}: ${result}\n${output}")
-    endif()
-  endforeach()
+  string(JSON scenario SET "${scenario}" defect "\"${defects}\"")
+  string(REPLACE "${old}" "${new}" scenario "${scenario}")
+  file(WRITE ${work}/saved.json "${scenario}")
+  execute_process(COMMAND ${projects}/build/examples/${EXAMPLE}/${program} run ${work}/saved.json
+                  RESULT_VARIABLE result OUTPUT_VARIABLE output ERROR_VARIABLE output)
+  if(NOT result EQUAL exit_code)
+    message(FATAL_ERROR "a saved finding with ${defects} ${new}: ${result}\n${output}")
+  endif()
+endfunction()
+if(EXAMPLE STREQUAL object-store)
+  # It fails while one of its defects causes it, whatever has become of the others.
+  expect_of_saved_finding(1 lsm stalled-write trusts-free-slot,collects-new-tables "" "")
+  expect_of_saved_finding(1 lsm stalled-write deleted,trusts-free-slot "" "")
+elseif(EXAMPLE STREQUAL pbft)
+  # It passes once the bug is fixed, and is stale if the field of its lie has been renamed.
+  expect_of_saved_finding(0 pbft unchecked-request none "" "")
+  expect_of_saved_finding(4 pbft unchecked-request none request.add request.amount)
 endif()
 
 if(tests_output MATCHES "[^\n]* is skipped[^\n]*|[^\n]*\\((Skipped|Disabled)\\)")
