@@ -68,6 +68,7 @@ void CheckedRun::CheckThatItEnds() {
   if (since == 0) CheckThatTimePasses();
   if (!world_->healed() || ended()) return;
   if (checks_->settled()) storm_.Rest(world_->network().in_flight());
+  if (world_->nodes().facts().rotates_leaders) storm_.ExpectTraffic(world_->network().in_flight());
   switch (storm_.Watch(step, world_->cause().packed_name)) {
     case internal::StormWatch::Sees::kNothing: return;
     case internal::StormWatch::Sees::kItComing: next_look_ = step + 1; return;

@@ -43,6 +43,7 @@ struct ProtocolFacts {
   bool supports_byzantine = false;
   bool has_lie_hook = false;
   bool has_object_store = false;
+  bool rotates_leaders = false;
 };
 
 namespace internal {
@@ -113,7 +114,8 @@ inline constexpr ProtocolFacts kFactsOf = {
     .has_wall_clock = internal::kHasWallClock<P>,
     .supports_byzantine = internal::kSupportsByzantine<P>,
     .has_lie_hook = internal::kHasLieHook<P>,
-    .has_object_store = kHasObjectStore<P>};
+    .has_object_store = kHasObjectStore<P>,
+    .rotates_leaders = kRotatesLeaders<P>};
 
 }  // namespace stampede
 

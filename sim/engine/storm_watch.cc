@@ -15,7 +15,7 @@ constexpr int kNumberBits = 32;
 StormWatch::Sees StormWatch::Watch(std::uint64_t step, std::uint64_t input) {
   if (end_ == 0) end_ = step + multiple_ * std::max(step, least_);
   const auto extends = [this] {
-    if (extended_ || !IsDrivenByTimers()) return false;
+    if (extended_ || !(is_traffic_usual_ || IsDrivenByTimers())) return false;
     extended_ = true;
     end_ *= kMultipleForTimers;
     return true;

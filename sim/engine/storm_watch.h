@@ -38,6 +38,10 @@ class StormWatch {
     times_.clear();
   }
 
+  // The protocol never stops sending, even at rest. Unless messages pile up, a stuck run gets the
+  // same time as one that timers drive, so that the liveness bound can end it.
+  void ExpectTraffic(std::uint64_t in_flight) { is_traffic_usual_ = in_flight < least_; }
+
   // Nothing is demanded after healing, so there is little reason to wait.
   void GrantLittle() {
     multiple_ = kMultiple / 10;
@@ -59,6 +63,7 @@ class StormWatch {
   std::uint64_t least_ = 0;
   std::uint64_t multiple_ = kMultiple;
   bool extended_ = false;  // by kMultipleForTimers
+  bool is_traffic_usual_ = false;
   std::uint64_t end_ = 0;  // the step at which a storm is reported; 0: not known yet
   std::map<std::uint64_t, std::uint64_t> times_;  // counts by input name without its number
 };
