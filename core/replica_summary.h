@@ -48,6 +48,9 @@ struct FaultBudget {
   // How many replicas may lie (docs/byzantine.md). They count as crashed, and `crashes` is at least
   // this. All the others are a quorum.
   int byzantine = 0;
+  // Timeouts grow until they outlast the network, so some runs have a latency of up to three
+  // Timeouts (docs/liveness.md).
+  bool adaptive_timeouts = false;
 };
 
 // What a protocol promises of its leaders while no fault strikes. The numbers count Timeouts; 0

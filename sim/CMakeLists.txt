@@ -14,7 +14,7 @@ stampede_library(sim
     adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/walks/walk.h adversaries/walks/walk_adversary.h
     adversaries/walks/walk_style.h adversaries/wrapping_adversary.h
-    byzantine/liar.h byzantine/options.h byzantine/steps.h
+    byzantine/liar.h byzantine/options.h byzantine/rounds_adversary.h byzantine/steps.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
     engine/count_runs.h engine/exam.h exam/lone_requests.h
@@ -38,7 +38,7 @@ stampede_library(sim
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walks/walk.cc
     adversaries/walks/walk_adversary.cc adversaries/walks/walk_loose.cc adversaries/walks/walk_phases.cc adversaries/walks/walk_style.cc
     adversaries/store_faults.cc adversaries/turns/straggler_adversary.cc adversaries/wrapping_adversary.cc
-    byzantine/liar.cc byzantine/options.cc
+    byzantine/liar.cc byzantine/options.cc byzantine/rounds_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
     engine/coverage.cc engine/draw_options.cc engine/exam.cc exam/lone_requests.cc
@@ -50,7 +50,7 @@ stampede_library(sim
 
 stampede_test(sim_test
   SOURCES
-    barrier_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
+    barrier_test.cc byzantine/byzantine_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
     ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc typed/record_size_test.cc
     workload_test.cc world_test.cc

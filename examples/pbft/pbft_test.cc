@@ -50,6 +50,32 @@ TEST(Pbft, RunsWithLiesRepeatFromTheirScenariosAndTraces) {
   EXPECT_GT(lies, 30);
 }
 
+TEST(Pbft, ShrinkingKeepsOnlyTheLiesThatTheBugNeeds) {
+  const auto pbft = stampede::NewProtocolDriver<Pbft>();
+  std::size_t removed = 0;
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    const stampede::HuntOptions options{
+        .runs = 20'000, .seed = seed, .choices = {.replicas = {4}, .defect = "unchecked-request"}};
+    const stampede::FindingReport finding = stampede::Hunt(*pbft, options).value().findings.at(0);
+    SCOPED_TRACE(finding.scenario);
+    removed += finding.outcome.lies.size();
+    const auto shrunk = stampede::ParseScenario(finding.scenario, pbft->vocabulary()).value();
+    const auto fails = [&](const auto& file) {
+      const auto result = pbft->RunScenario(file, false, {});
+      return result.ok() && result->run.violation.has_value();
+    };
+    EXPECT_TRUE(fails(shrunk));
+    ASSERT_FALSE(shrunk.byzantine.lies.empty());
+    removed -= shrunk.byzantine.lies.size();
+    for (std::size_t i = 0; i < shrunk.byzantine.lies.size(); ++i) {
+      auto fewer = shrunk;
+      fewer.byzantine.lies.erase(fewer.byzantine.lies.begin() + static_cast<std::ptrdiff_t>(i));
+      EXPECT_FALSE(fails(fewer)) << "lie " << i;
+    }
+  }
+  EXPECT_GT(removed, 0);
+}
+
 // A scenario of version 3 fails for a lie or a twin that is missing from these results.
 TEST(Pbft, ALieOrATwinHasAnEffectOnlyIfPeersCanSeeIt) {
   const auto pbft = stampede::NewProtocolDriver<Pbft>();

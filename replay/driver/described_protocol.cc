@@ -283,13 +283,17 @@ absl::StatusOr<std::unique_ptr<AnyOptions>> DescribedProtocol::OptionsOf(
   options->SetShape(shape);
   if (status.ok()) status = Validate(*options);
   if (!status.ok()) return status;
+  // The exam would require a term to last, but a backoff may end with each new one.
+  if (BoundOnSlowNetwork(*options, spec.settings.network.latency_max).has_value())
+    options->settings().exam = {};
   return options;
 }
 
 Duration DescribedProtocol::LivenessBoundOf(const RunSpec& spec) const {
   const auto options = OptionsOf(spec, "");
   if (!options.ok()) return kLeastLivenessBound;  // Begin() reports this error
-  return (*options)->LivenessBound(Duration()).value_or(kLeastLivenessBound);
+  return BoundOnSlowNetwork(**options, spec.settings.network.latency_max)
+      .value_or((*options)->LivenessBound(Duration()).value_or(kLeastLivenessBound));
 }
 
 absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
@@ -318,8 +322,9 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   if (!strategy.ok()) return strategy.status();
   settings.strategy = *strategy;
   if (auto status = FixSettings(choices, table_, settings); !status.ok()) return status;
-  if (auto sizes = ByzantineSizes(*settings.base); !sizes.empty() && !settings.fixed.replicas)
-    settings.replicas = std::move(sizes);
+  std::vector<std::uint16_t> sizes = ByzantineSizes(*settings.base);
+  settings.has_liars = !sizes.empty();
+  if (settings.has_liars && !settings.fixed.replicas) settings.replicas = std::move(sizes);
   if (auto status = FixKnobs(choices, facts().knobs, settings); !status.ok()) return status;
   std::unique_ptr<AnyDriverChecks> checks = table_->checks->Clone();
   if (auto status = DisableAll(choices.disable, *checks); !status.ok()) return status;

@@ -270,7 +270,10 @@ void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
                            (cut.empty() ? " is paused" : " is cut off from " + Show(cut)));
   }
   const RunSettings& settings = spec_.settings;
-  const auto bound = options_->LivenessBound(settings.network.latency_max);
+  auto bound = options_->LivenessBound(settings.network.latency_max);
+  if (const auto slow = BoundOnSlowNetwork(*options_, settings.network.latency_max);
+      slow.has_value() && faults.IsNone())
+    bound = *slow;
   if (!bound.ok()) {
     no_progress_.emplace_back(bound.status().message());
   } else if (outcome.violation.has_value() &&

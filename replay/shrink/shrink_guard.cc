@@ -157,14 +157,12 @@ bool ShrinkGuard::AdmitsSetup(const scenario::Scenario& variant) const {
   }
   const std::uint16_t replicas = variant.byzantine.WithoutTwins(variant.replicas);
   const bool has_same_size = replicas == original.byzantine.WithoutTwins(original.replicas);
-  // Quorums of 2f + 1 are wrong for five or six replicas, and four tolerate only one liar.
+  // Only sizes that hunts use. Four replicas tolerate only one liar.
   if (const auto sizes =
           has_same_size ? std::vector<std::uint16_t>() : protocol_->byzantine_sizes();
-      !sizes.empty()) {
-    const auto size = std::ranges::find(sizes, replicas);
-    if (size == sizes.end() || variant.byzantine.replicas.size() > size - sizes.begin() + 1)
-      return false;
-  }
+      !sizes.empty() && (!among(sizes, replicas) ||
+                         (variant.byzantine.replicas.size() > 1 && replicas < sizes.back())))
+    return false;
   // A run may have spare machines beside the chosen number. Some setting then says which are spare.
   const RunChoices usual;
   if ((choices.exact_replicas || choices.replicas != usual.replicas) &&

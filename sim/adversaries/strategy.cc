@@ -20,6 +20,7 @@
 #include "stampede/sim/adversaries/turns/straggler_adversary.h"
 #include "stampede/sim/adversaries/twisted_adversary.h"
 #include "stampede/sim/adversaries/walks/walk_adversary.h"
+#include "stampede/sim/byzantine/rounds_adversary.h"
 
 namespace stampede {
 namespace {
@@ -92,7 +93,9 @@ constexpr std::array<StrategyRow, kStrategyCount> kStrategyRows = {{
     {.strategy = Strategy::kMarathons, .share = 0, .make = Make<MarathonAdversary>, .per_group = false, .length = 16,
      .think = {500, 3'999}, .fewest_replicas = kMillion, .brief = 0, .every = 250, .remainder = 143},
     {.strategy = Strategy::kStragglers, .share = 0, .make = Make<StragglerAdversary>, .needs = {FaultKind::kHold},
-     .per_group = false, .length = 2, .think = {1'000, 15'999}},  // StrategyOfRun() gives it runs
+     .per_group = false, .length = 2, .think = {1'000, 15'999}},  // StrategyOfRun() gives runs to this and the next
+    {.strategy = Strategy::kRounds, .share = 0, .make = Make<internal::RoundsAdversary>, .needs = {FaultKind::kDrop},
+     .per_group = false, .length = 1, .think = {64'000, 1'023'999}, .fewest_replicas = kMillion / 4 * 3},
 }};
 // clang-format on
 static_assert(std::ranges::is_sorted(kStrategyRows, {}, &StrategyRow::strategy));

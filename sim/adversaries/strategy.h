@@ -32,11 +32,12 @@ enum class Strategy : std::uint8_t {
   kOutages,     // long_runs.h
   kMarathons,   // long_runs.h
   kStragglers,  // straggler_adversary.h
+  kRounds,      // byzantine/rounds_adversary.h
 };
 constexpr auto EnumNames(Strategy) {
   return std::to_array<std::string_view>(
       {"swarm", "exceptions", "places", "sprints", "quorums", "priorities", "walks", "branches",
-       "failovers", "twists", "exiles", "losses", "outages", "marathons", "stragglers"});
+       "failovers", "twists", "exiles", "losses", "outages", "marathons", "stragglers", "rounds"});
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 

@@ -44,6 +44,7 @@ struct SwarmShape {
   const SparedFaults* spared = nullptr;  // as in ProtocolFacts
   std::vector<NodeId> twins = {};        // the identities of the last replicas
   bool has_terms = true;                 // replicas report them
+  ReplicaSet liars = {};                 // the Byzantine replicas, and their twins
 
   // How many replicas of a group with so many nodes can decide without the others.
   int Quorum(int nodes) const;

@@ -1,6 +1,9 @@
 #include "stampede/sim/engine/any_options.h"
 
+#include <algorithm>
 #include <memory>
+
+#include "stampede/core/liveness_bound.h"
 
 namespace stampede {
 namespace {
@@ -48,19 +51,31 @@ absl::Status Validate(const AnyOptions& options) {
   return status.ok() ? ValidateByzantine(options) : status;
 }
 
+std::optional<Duration> BoundOnSlowNetwork(const AnyOptions& options, Duration latency) {
+  if (!options.Budget().adaptive_timeouts || latency > options.Timeout() * kMaxLatencyInTimeouts ||
+      OutlastsLatency("", options.Timeout(), latency).ok())
+    return std::nullopt;
+  // The usual bound allows for timeouts that outlast two round trips, so scale it as they scale.
+  const absl::StatusOr<Duration> usual = options.LivenessBound(Duration());
+  if (!usual.ok()) return std::nullopt;
+  const Duration scaled = std::min(*usual * (4 * kMaxLatencyInTimeouts), kMostLivenessBound);
+  return std::max(scaled, options.LivenessBound(latency).value_or(scaled));
+}
+
 std::vector<std::uint16_t> ByzantineSizes(const AnyOptions& options) {
   constexpr std::uint16_t kMinSize = 4;
   constexpr std::uint16_t kMaxSize = 11;  // 5f + 1, as in fast protocols
   std::vector<std::uint16_t> sizes;
   if (!options.facts().supports_byzantine) return sizes;
   const std::unique_ptr<AnyOptions> sized = options.Clone();
-  int tolerated = 0;
-  for (std::uint16_t size = kMinSize; size <= (sizes.empty() ? 7 : kMaxSize) && sizes.size() < 2;
-       ++size) {
+  int fewest = 0;
+  for (std::uint16_t size = kMinSize; size <= (sizes.empty() ? 7 : kMaxSize); ++size) {
     sized->SetShape({size, options.facts().has_clients});
-    if (!sized->ValidateCluster().ok() || sized->Budget().byzantine <= tolerated) continue;
-    tolerated = sized->Budget().byzantine;
+    const int tolerated = sized->ValidateCluster().ok() ? sized->Budget().byzantine : 0;
+    if (tolerated == 0) continue;
+    if (sizes.empty()) fewest = tolerated;
     sizes.push_back(size);
+    if (tolerated > fewest) break;
   }
   return sizes;
 }

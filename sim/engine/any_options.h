@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -62,8 +63,12 @@ class AnyOptions {
 // Like Validate() in sim/run_options.h.
 absl::Status Validate(const AnyOptions& options);
 
-// The smallest clusters that tolerate one and two Byzantine replicas; empty if the protocol
-// declares none.
+// The liveness bound if `latency` is too long for the protocol's timeouts, but they adapt to it.
+inline constexpr std::int64_t kMaxLatencyInTimeouts = 3;
+std::optional<Duration> BoundOnSlowNetwork(const AnyOptions& options, Duration latency);
+
+// The valid cluster sizes from the smallest that tolerates one Byzantine replica to the smallest
+// that tolerates two; empty if the protocol declares none.
 std::vector<std::uint16_t> ByzantineSizes(const AnyOptions& options);
 
 }  // namespace stampede

@@ -309,6 +309,11 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
   const std::string faults = internal::DescribeFaults(world_->faults());
   lines.push_back(faults.empty() ? "no node or link fault is active"
                                  : "faults still active: " + faults);
+  if (const Duration latency = world_->settings().network.latency_min;
+      latency > world_->nodes().Timeout()) {
+    lines.push_back("each message takes at least " + ShowDuration(latency) +
+                    ", so timeouts must grow beyond " + ShowDuration(world_->nodes().Timeout()));
+  }
   if (exam_.is_under_way()) {
     lines.push_back("the exam found this: the cluster had recovered, and was left idle for up to " +
                     std::to_string(world_->settings().exam.timeouts) + " timeouts");

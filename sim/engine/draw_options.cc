@@ -209,6 +209,25 @@ ExamOptions DrawExam(std::uint64_t draw, const AnyHuntSettings& settings) {
   return exam;
 }
 
+// Partial synchrony (Dwork, Lynch and Stockmeyer, 1988): messages arrive within a bound that the
+// protocol does not know. No term need last, because a backoff may end with each success. So no
+// other fault is permanent, and there is no exam.
+void DrawSlowNetwork(std::uint64_t key, AnyOptions& options) {
+  RunSettings& run = options.settings();
+  if (!run.faults.Allows(FaultKind::kLastingSlowNode) || !Chance(key, kMillion / 2)) return;
+  const std::int64_t timeout = options.Timeout().microseconds();
+  const Duration latency(Between(Draw(key, 1), timeout, timeout * kMaxLatencyInTimeouts));
+  const std::optional<Duration> bound = BoundOnSlowNetwork(options, latency);
+  if (!bound.has_value()) return;
+  run.liveness_bound = *bound;
+  run.network.latency_max = latency;
+  run.network.latency_min = Duration(latency.microseconds() / 8 * 7);
+  run.exam = {};
+  for (const internal::FaultRow& row : internal::kFaultTable) {
+    if (IsLasting(row.kind)) run.faults.SwitchOff({row.kind});
+  }
+}
+
 // Of the numbers that the user allows, the one that is nearest to `wanted`.
 std::uint16_t NearestTo(int wanted, const std::vector<std::uint16_t>& allowed) {
   return std::ranges::min(allowed, {}, [wanted](int number) { return std::abs(number - wanted); });
@@ -229,6 +248,10 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
       !MissingFor(Strategy::kStragglers, settings.profile.faults).has_value() &&
       Chance(SubKey(seed, "straggler"), kMillion / 2))
     return Strategy::kStragglers;
+  if (settings.has_liars && named == Strategy::kWalks && !settings.strategy.has_value() &&
+      !MissingFor(Strategy::kRounds, settings.profile.faults).has_value() &&
+      Chance(SubKey(seed, "rounds"), kMillion / 3))
+    return Strategy::kRounds;
   // Hunts of a protocol with its own clients make many runs, and mostly look for bugs of order.
   const std::uint32_t kept = named == Strategy::kLosses ? kMillion / 4 : kMillion / 8;
   if (PacedAdversary::HealsByItself(named) && !settings.strategy.has_value() &&
@@ -369,6 +392,9 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
     run.byzantine = DrawByzantine(Draw(key, 22), options.shape().replicas,
                                   options.Budget().byzantine, run.faults, facts.has_lie_hook);
   }
+  if (strategy == Strategy::kSprints && run.calm_events == 0 && settings.checks_liveness &&
+      !settings.profile.latency.has_value())
+    DrawSlowNetwork(Draw(key, 23), options);
   if (load != nullptr) TakeLoad(*load, settings, options);
 }
 
@@ -399,7 +425,10 @@ SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
       .wall_clocks = options.facts().has_wall_clock,
       .spared = options.facts().spared,
       .twins = settings.byzantine.twins,
-      .has_terms = options.facts().vocabulary.summarizes};
+      .has_terms = options.facts().vocabulary.summarizes,
+      .liars = settings.byzantine.replicas |
+               (ReplicaSet::First(settings.byzantine.WithTwins(options.shape().replicas)) -
+                ReplicaSet::First(options.shape().replicas))};
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, const AnyHuntSettings& settings) {

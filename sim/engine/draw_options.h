@@ -34,6 +34,7 @@ struct AnyHuntSettings {
   bool checks_liveness = true;
   GroupSizes groups = {};
   bool guess_roles = false;  // even if the protocol has Summarize
+  bool has_liars = false;    // the Budget of some cluster size has `byzantine`
 };
 
 // The strategy that makes the run of `seed`. If the settings rule out the one that the seed names,

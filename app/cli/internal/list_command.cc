@@ -89,6 +89,7 @@ std::string_view DescribeStrategy(Strategy strategy) {
     case Strategy::kMarathons: return "long, quiet runs with thousands of operations";
     case Strategy::kStragglers:
       return "stalls one request while the other replicas go on, and then lets it land";
+    case Strategy::kRounds: return "a mute and a deaf replica for each term and message type";
   }
   return "";
 }

@@ -73,6 +73,17 @@ class Experiments {
            ", or hunt with --ordered, if each pair of nodes uses one connection at a time.";
   }
 
+  // Hunts also use sizes that tolerate no more liars than the smallest does.
+  std::string OfSize() const {
+    const std::vector<std::uint16_t> sizes = protocol_.byzantine_sizes();
+    const std::uint16_t replicas = failing_.byzantine.WithoutTwins(failing_.replicas);
+    if (sizes.empty() || replicas <= sizes.front() || replicas >= sizes.back()) return "";
+    return "This run has " + std::to_string(replicas) +
+           " replicas, which tolerate as many liars as " + std::to_string(sizes.front()) +
+           ". Check your quorum sizes, or return an error from Validate for the cluster sizes "
+           "that your protocol does not support.";
+  }
+
  private:
   bool Passes(const Scenario& changed) const {
     const auto ran = protocol_.RunScenario(changed, /*without_defect=*/false, {});
@@ -161,7 +172,8 @@ std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const S
     const std::string of_progress =
         IsOfLiveness(violation.invariant) ? experiments.OfProgress() : "";
     const bool has_messages = !protocol.has_sockets() && !StepsAreOpaque(protocol.vocabulary());
-    return of_progress + "\n" + (has_messages ? experiments.OfNetwork(is_shrunk) : "");
+    return of_progress + "\n" + experiments.OfSize() + "\n" +
+           (has_messages ? experiments.OfNetwork(is_shrunk) : "");
   };
   const auto called = executor.Call(find);
   if (!called.ok() || called->death.has_value()) return {};
