@@ -5,6 +5,8 @@ stampede_library(core PIC
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h run_context.h
     run_position.h shared_map.h show.h time.h versions.h violation.h
     calls/calls.h calls/object_store.h groups/layout.h
+    contract/byzantine.h contract/clients.h contract/faults.h contract/layouts.h contract/log.h contract/progress.h
+    contract/reports.h contract/setup.h
     internal/caveats.h internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h
     internal/faults/hits.h internal/node_language.h internal/system_call.h internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h

@@ -23,7 +23,7 @@ namespace stampede {
 template <class P>
 struct SpecificationOf;
 
-// P must have the log functions that core/protocol.h lists: ChainAt, FirstHeld, OperationAt.
+// P must have the log functions that core/contract/log.h lists: ChainAt, FirstHeld, OperationAt.
 //
 // A replica may execute operations and drop them from its log in the same step. They are then read
 // from another replica whose log is equal up to that point. If no replica holds them any more, the

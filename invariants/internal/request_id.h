@@ -1,4 +1,5 @@
-// What the log invariants know of a RequestId (core/protocol.h), whatever its fields are called.
+// What the log invariants know of a RequestId (core/contract/log.h), whatever its fields are
+// called.
 #ifndef STAMPEDE_INVARIANTS_INTERNAL_REQUEST_ID_H_
 #define STAMPEDE_INVARIANTS_INTERNAL_REQUEST_ID_H_
 

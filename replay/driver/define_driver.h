@@ -92,10 +92,11 @@ class ProtocolValues final : public AnyValues {
       }
       return absl::OkStatus();
     } else {
-      return absl::InvalidArgumentError(std::same_as<DurableOf<P>, NoDurable>
-                                            ? "the protocol keeps nothing on its disks"
-                                            : "the protocol's Durable cannot be read from JSON: it "
-                                              "needs GivenDisk and MakeDisks (core/protocol.h)");
+      return absl::InvalidArgumentError(
+          std::same_as<DurableOf<P>, NoDurable>
+              ? "the protocol keeps nothing on its disks"
+              : "the protocol's Durable cannot be read from JSON: it "
+                "needs GivenDisk and MakeDisks (core/contract/setup.h)");
     }
   }
 
