@@ -1,94 +1,27 @@
-// `stampede hunt`: makes random runs until one violates an invariant.
-#include <algorithm>
-#include <fstream>
+// The flags of `stampede hunt`, which makes random runs until one violates an invariant.
 #include <iostream>
-#include <map>
 #include <random>
-#include <set>
 #include <unistd.h>
 
-#include "absl/strings/str_join.h"
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
-#include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/one_hunt.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/maelstrom_options.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/cli/internal/sabotage_text.h"
 #include "stampede/core/json.h"
-#include "stampede/hunt/files/junit.h"
-#include "stampede/hunt/finding_groups.h"
-#include "stampede/hunt/findings/finding_report.h"
-#include "stampede/hunt/findings/without_defect.h"
-#include "stampede/hunt/folder/corpus.h"
 #include "stampede/hunt/folder/hunt_folder.h"
-#include "stampede/hunt/folder/hunt_recorder.h"
-#include "stampede/hunt/folder/resume.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/internal/hunt_cases.h"
-#include "stampede/hunt/known/known_findings.h"
-#include "stampede/hunt/known/same_site.h"
-#include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/demands.h"
-#include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/hunt/runs/second_process.h"
 
 namespace stampede {
 namespace {
 
-// --- Options -------------------------------------------------------------------------------------
-
-struct HuntOptions {
-  explicit HuntOptions(const CommandContext& of) : context(of), choices(of.protocols) {}
-
-  bool human() const { return format == "human"; }
-
-  const CommandContext& context;
-  ChoiceOptions choices;
-  ShardOptions shard_options;
-  std::string runs;
-  std::string time;
-  std::optional<std::uint64_t> seed;
-  std::optional<std::uint64_t> jobs;
-  std::uint64_t most_findings = 1000;
-  bool exit_zero = false;
-  std::vector<std::string> require;
-  std::string allow_undecided = "0";
-  std::string out;
-  bool resume = false;
-  bool resume_with_this_build = false;
-  std::string corpus;
-  bool allow_known = false;
-  std::string baseline;
-  bool dry_run = false;
-  bool sabotage = false;
-  std::uint64_t core_hours = 0;
-  std::string history;
-  bool coverage = false;
-  bool whole_findings = false;
-  bool expect_finding = false;
-  bool no_shrink = false;
-  std::optional<std::uint64_t> repeat_every;
-  bool check_determinism = false;
-  bool serve_repetitions = false;
-  ChildOptions children;
-  std::string shrink_for;
-  std::optional<std::uint64_t> shrink_runs;
-  std::string format = "human";
-  // Parsed from the options above. Some options write directly into `plan`.
-  std::optional<ChosenRuns> chosen;
-  HuntPlan plan;
-  RunRange whole = {0, ~std::uint64_t{0}};  // the range of --runs
-  std::optional<Shard> shard;               // the part of `whole` that `plan` covers
-  std::optional<std::chrono::milliseconds> shrink_time;
-  UndecidedAllowance allowance;
-  std::vector<std::string> required;
-  std::vector<std::string> possible_faults;
-};
-
-absl::Status CheckHuntOptions(HuntOptions& options) {
+absl::Status CheckHuntArguments(HuntArguments& options) {
   auto chosen = options.choices.Open();
   if (!chosen.ok()) return chosen.status();
   if (!chosen->idle.refusal.ok()) return chosen->idle.refusal;
@@ -137,523 +70,8 @@ absl::Status CheckHuntOptions(HuntOptions& options) {
   return errors.first();
 }
 
-// --- The hunt ------------------------------------------------------------------------------------
-
-constexpr std::chrono::milliseconds kProgressInterval{200};
-
-// A hidden flag: `hunt ... --serve-repetitions` reads requests for runs of this hunt from standard
-// input and repeats those runs. See ServeRepetitions.
-constexpr const char* kServeRepetitions = "--serve-repetitions";
-
-// The arguments that start this program again with kServeRepetitions, to repeat runs in a second
-// process. Returns an error if the command is embedded in a larger program, such as a test, which
-// would do something else when restarted.
-absl::StatusOr<std::vector<std::string>> SecondCommand(std::vector<std::string> arguments) {
-  std::vector<std::string> started;  // the real arguments of this process
-  std::ifstream file("/proc/self/cmdline", std::ios::binary);
-  for (std::string argument; std::getline(file, argument, '\0');) started.push_back(argument);
-  if (arguments != started) {
-    return absl::UnavailableError("the command is embedded in another program");
-  }
-  // Insert the flag before any "--", after which it would not be parsed as an option.
-  arguments.insert(std::find(arguments.begin(), arguments.end(), "--"), kServeRepetitions);
-  return arguments;
-}
-
-std::optional<ShrinkLimits> ShrinkLimitsOf(const HuntOptions& options, Baseline* baseline) {
-  if (options.no_shrink) return std::nullopt;
-  return ShrinkLimits{.time = options.shrink_time,
-                      .runs = options.shrink_runs.value_or(ShrinkLimits().runs),
-                      .rules = options.corpus.empty() ? nullptr : internal::NewSameSiteRules,
-                      .is_old = RuleForShrinking(baseline, *options.chosen->protocol)};
-}
-
-// Runs one hunt: opens its folder, makes the runs, reports, and computes the exit code.
-class OneHunt {
- public:
-  // `baseline` may be null.
-  OneHunt(const HuntOptions& options, Baseline* baseline,
-          std::vector<internal::Caveat> standing_caveats)
-      : options_(options),
-        program_(options.context.program),
-        chosen_(*options.chosen),
-        executor_(options.children.executor()),
-        baseline_(baseline),
-        reporter_(program_, chosen_, options.children, ShrinkLimitsOf(options, baseline)),
-        plan_(options.plan),
-        second_(SecondCommand(options.context.typed)),
-        standing_caveats_(std::move(standing_caveats)),
-        known_({options.corpus, chosen_.protocol, chosen_.choices.defect,
-                options.allow_known && options.baseline.empty(), RuleForScenarios(baseline)}) {
-    const std::vector<std::string>& typed = options.context.own_words;
-    for (std::size_t i = 1; i < typed.size(); ++i)
-      line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
-  }
-
-  int Run() {
-    if (!options_.out.empty()) {
-      const auto status = OpenFolder();
-      if (!status.ok()) return RefuseInput(status, "--out " + options_.out);
-    }
-    if (options_.human()) {
-      std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices)
-                << (baseline_ == nullptr ? "" : baseline_->Introduction())
-                << ShowCaveats(standing_caveats_, style_);
-      if (!chosen_.start.empty()) {
-        const RunSpec spec = chosen_.runs->SpecOf(0);
-        std::cout << "Each run first plays " << OneLine(chosen_.start) << ", with " << spec.replicas
-                  << " replicas and " << spec.clients << " clients.\n";
-      }
-      if (folder_ != nullptr && folder_->resumed()) {
-        const HuntState& before = folder_->before().state;
-        std::cout << "Resuming in " << options_.out << ": " << WithCommas(before.counts.runs)
-                  << " runs were already done, with " << folder_->before().findings.size()
-                  << " findings.\n";
-      }
-      std::cout << std::flush;
-    } else if (!options_.seed.has_value()) {
-      // These formats are written at the end, which a hunt that CI kills never reaches.
-      LogInfo("hunt seed " + std::to_string(plan_.seed));
-    }
-    if (!options_.corpus.empty()) {
-      const auto status = RunCorpus();
-      if (!status.ok()) return RefuseInput(status, "--corpus " + options_.corpus);
-    }
-    HuntRecorder recorder(folder_.get(), *chosen_.protocol, reporter_.options().recorded_command);
-    recorder.Demand(options_.required, options_.possible_faults);
-    recorder.NoteDisabled(chosen_.runs->disabled());
-    recorder.SetConditions(Conditions());
-    const auto stories =
-        known_.NewGroups({.driver = chosen_.protocol,
-                          .runs = chosen_.runs.get(),
-                          .options = reporter_.options(),
-                          .limits = options_.children.limits(),
-                          .folder = folder_.get(),
-                          .in_process = executor_.in_process(),
-                          .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
-                                      ? kMostReported
-                                      : ~std::size_t{0}});
-    auto hunted = MakeRuns(recorder, *stories);
-    if (!hunted.ok()) return ReportFailure(hunted.status());
-    HuntResult& result = *hunted;
-    recorder.End(plan_, result);
-    Note(recorder.unwritten());
-    const HuntState& state = recorder.state();
-    line_.Clear();
-    if (baseline_ != nullptr) baseline_caveats_ = baseline_->Caveats();
-    // A finding comes first.
-    const bool has_found = !result.findings.empty();
-    if (options_.human() && !has_found) ShowWhatWasDone(result, state);
-    if (!options_.history.empty()) Note(WriteHistoryOf(result));
-    const auto reports = ReportFindings(result, *stories, recorder);
-    if (!reports.ok()) {
-      LogError(std::string(reports.status().message()));
-      failed_.push_back({absl::IsInternal(reports.status()) ? kNondeterminism : kBadInput, "report",
-                         std::string(reports.status().message())});
-    }
-    if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
-    if (!needless_.empty() || !baseline_caveats_.empty() || !known_.results().allowed_runs.empty())
-      recorder.SetConditions(Conditions());
-    const internal::Verdict verdict = VerdictOn(result, state);
-    if (options_.human() && has_found) ShowWhatWasDone(result, state);
-    if (reports.ok()) Summarize(result, verdict, *reports, state);
-    for (const internal::Caveat& caveat : verdict.caveats) {
-      // A hunt that stops at its first finding has had no chance to reach all.
-      if (caveat.code == kNeverReached &&
-          (!has_found || plan_.keep_going || verdict.code == kNeverReached))
-        LogError(caveat.text);
-      if (caveat.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
-      std::cout << "To resume: " << program_.Typed(line_typed_)
-                << (options_.resume ? "" : " --resume") << "\n";
-    }
-    return verdict.code;
-  }
-
- private:
-  // The most groups that are reported in full for human output without --out. Others are counted.
-  static constexpr std::size_t kMostReported = 10;
-
-  absl::Status OpenFolder() {
-    FolderRequest request;
-    request.path = options_.out;
-    request.options = {options_.resume || options_.resume_with_this_build,
-                       options_.resume_with_this_build};
-    request.seed_was_chosen = options_.seed.has_value();
-    request.node_build = options_.context.node_build;
-    // With another scenario, run seeds mean other runs, just as with another build.
-    if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
-    // And another baseline would have excused other runs.
-    if (baseline_ != nullptr) request.node_build += "baseline-" + baseline_->id();
-    request.hunt.protocol = std::string(chosen_.protocol->name());
-    request.hunt.outline = internal::OutlineOf(*chosen_.protocol);
-    request.hunt.options = chosen_.choice_options;
-    request.hunt.runs = options_.whole;
-    request.hunt.shard = options_.shard;
-    request.hunt.stampede = StampedeVersion();
-    request.hunt.command = program_.Recorded(line_typed_);
-    auto folder = OpenForPlan(std::move(request), plan_);
-    if (!folder.ok()) return folder.status();
-    folder_ = *std::move(folder);
-    if (!folder_->lock_warning().empty()) LogInfo(folder_->lock_warning());
-    return absl::OkStatus();
-  }
-
-  // Logs an error, such as a failed write, and records it for the exit code. The hunt continues.
-  void Note(const absl::Status& status) {
-    if (status.ok()) return;
-    LogError(std::string(status.message()));
-    failed_.push_back({kBadInput, "files", std::string(status.message())});
-  }
-
-  // Runs the corpus entries, the findings of earlier hunts, before any new run.
-  absl::Status RunCorpus() {
-    const absl::Status status =
-        known_.Run(options_.children.limits(), ListenForInterrupts(),
-                   [this](const CorpusVerdict& verdict) { ShowKnown(verdict); });
-    if (!known_.unwritten().ok()) LogInfo(std::string(known_.unwritten().message()));
-    if (status.ok() && known_.Stop(plan_) && options_.human()) {
-      std::cout << "A known finding fails, so the hunt stops. Use --keep-going or --allow-known to "
-                   "continue.\n";
-    }
-    return status;
-  }
-
-  void ShowKnown(const CorpusVerdict& verdict) {
-    if (!verdict.error.empty()) {
-      LogError(verdict.entry.id + ": " + verdict.error);
-      unusable_entries_.push_back({kBadInput,
-                                   "files",
-                                   "Corpus entry " + ShowVerdict(verdict),
-                                   {},
-                                   "a corpus entry cannot be run"});
-    } else if (!verdict.stale.empty() && !StillFails(verdict)) {
-      unusable_entries_.push_back({kNothingFound,
-                                   "stale " + verdict.entry.id,
-                                   "Corpus entry " + ShowVerdict(verdict),
-                                   {},
-                                   "a corpus entry is stale"});
-    }
-    if (options_.human()) {
-      const bool bad = StillFails(verdict) && !verdict.is_old;
-      std::cout << "Known finding "
-                << Colored(bad ? style_.red : style_.green, ShowVerdict(verdict), style_) << "\n";
-      if (bad) {
-        const auto [file, option] = FailingRunOf(options_.corpus, verdict);
-        std::cout << "  Replay it: "
-                  << program_.Typed("replay " + ShellWord(file) + (option.empty() ? "" : " ") +
-                                    option + options_.children.Arguments())
-                  << "\n";
-      }
-      std::cout << std::flush;
-    } else if (options_.format == "json") {
-      std::cout << JsonLine(Json{{"known", ToJson(verdict)}}) << "\n";
-    }
-  }
-
-  // Shrinking may take much longer than the hunt. Messages with data may differ in each run.
-  void Announce(const Finding& finding) {
-    const Violation& violation = *finding.outcome.violation;
-    if (announced_.size() >= kMostReported || !announced_.insert(SignatureOf(violation)).second)
-      return;
-    line_.Clear();
-    LogInfo("run " + std::to_string(finding.run) + " violates " + OneLine(violation.invariant) +
-            ", with run seed " + std::to_string(finding.outcome.seed));
-  }
-
-  std::unique_ptr<DeterminismPeer> NewPeer() const {
-    return second_.ok() ? StartPeer(*second_) : nullptr;
-  }
-
-  absl::StatusOr<HuntResult> MakeRuns(HuntRecorder& recorder, FindingGroups& stories) {
-    plan_.portfolio = chosen_.runs->is_portfolio();
-    plan_.begins_with_load = chosen_.protocol->has_load();
-    plan_.shares_starts = chosen_.protocol->shares_starts();
-    plan_.branches = chosen_.runs->StrategyOf(0) == Strategy::kBranches;
-    plan_.on_finding = [&](const Finding& finding) {
-      recorder.OnFinding(finding, internal::RoleOfFailure(*chosen_.runs, finding.outcome));
-      if (options_.human()) Announce(finding);
-      if (plan_.keep_going) stories.OnFinding(finding);
-    };
-    plan_.on_nondeterminism = [&](const Nondeterminism& found) {
-      recorder.OnNondeterminism(found);
-    };
-    if (baseline_ != nullptr)
-      plan_.is_old = [this](const RunOutcome& run) { return baseline_->IsOld(*chosen_.runs, run); };
-    plan_.on_tick = [&] { stories.Tick(); };
-    const auto progress = [&](const HuntProgress& now) {
-      recorder.OnProgress(now);
-      line_.Update([&](auto elapsed) { return ShowProgress(now, elapsed, *chosen_.protocol); });
-    };
-    auto hunted = executor_.Hunt(plan_, *chosen_.runs, ListenForInterrupts(), progress,
-                                 kProgressInterval, [this] { return NewPeer(); });
-    if (hunted.ok() && !second_.ok()) {
-      hunted->repetitions.no_second_process = std::string(second_.status().message());
-    }
-    return hunted;
-  }
-
-  void ShowWhatWasDone(const HuntResult& result, const HuntState& state) const {
-    const std::chrono::duration<double> elapsed(state.seconds);
-    const ProtocolDriver& protocol = *chosen_.protocol;
-    const internal::Verdict verdict = VerdictOn(result, state);
-    // The caveats stand at the top, and the log has what failed.
-    const auto caveats =
-        std::span(verdict.caveats).subspan(standing_caveats_.size() + failed_.size());
-    const Performance& measured = result.totals.performance;
-    const std::string performance = options_.coverage || measured.has_load != Performance::kNoLoad
-                                        ? ShowPerformance(measured)
-                                        : "";
-    if (!result.findings.empty()) {
-      std::cout << "\n"
-                << ShowCaveats(caveats, style_)
-                << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
-                << performance << ShowRunsMade(result, verdict, state)
-                << ShowVerdict(result, verdict, style_)
-                << (known_.results().allowed_runs.size() == result.findings.size()
-                        ? "All findings are known to the corpus.\n"
-                        : "")
-                << ShowOverview(internal::OverviewOf(result.findings, *chosen_.runs),
-                                reporter_.CommandFor("replay", "SEED --shrunk"));
-      if (folder_ != nullptr && result.findings.size() > 1) {
-        std::cout << "After a fix, repeat them all: "
-                  << program_.Typed("rerun " + ShellWord(options_.out) +
-                                    options_.children.Arguments())
-                  << "\n";
-      }
-      std::cout << std::flush;
-      return;
-    }
-    std::cout << ShowCaveats(caveats, style_)
-              << (result.totals.runs == 0
-                      ? ""
-                      : ShowNeverCameUp(NameTotals(result.totals, protocol),
-                                        options_.possible_faults, protocol, style_))
-              << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "");
-    if (options_.coverage) {
-      std::cout << ShowCoverage(result.totals, protocol)
-                << (options_.context.runs_binaries() ? "" : ShowStrategies(*chosen_.runs))
-                << ShowCost(result, state);
-    }
-    if (options_.coverage || !result.repetitions.no_second_process.empty())
-      std::cout << ShowRepetitions(result, elapsed * plan_.jobs);
-    std::cout << performance << ShowRunsMade(result, verdict, state) << ShowUnrepeated(result)
-              << ShowVerdict(result, verdict, style_) << std::flush;
-  }
-
-  // Writes to --history the history of the first finding's run, or else of the hunt's first run.
-  absl::Status WriteHistoryOf(const HuntResult& result) const {
-    const std::uint64_t run_seed =
-        result.findings.empty() ? plan_.SeedOf(plan_.first) : result.findings.front().outcome.seed;
-    const auto record = [&] {
-      std::string history;
-      RunOutputs outputs;
-      outputs.history = &history;
-      chosen_.runs->Record(run_seed, outputs);
-      return history;
-    };
-    CallOptions call;
-    call.known_violation =
-        result.findings.empty() ? "" : result.findings.front().outcome.violation->invariant;
-    const auto recorded = executor_.Call(record, call);
-    if (!recorded.ok()) return recorded.status();
-    if (recorded->death.has_value()) {
-      return absl::UnavailableError(options_.history + ": " +
-                                    recorded->death->AsFatalStep(1).summary);
-    }
-    return WriteHistory(recorded->value, *chosen_.protocol, options_.history);
-  }
-
-  // Reports the story of each group. Adds findings that do not repeat to `result.nondeterministic`.
-  absl::StatusOr<std::vector<FindingReport>> ReportFindings(HuntResult& result,
-                                                            FindingGroups& stories,
-                                                            HuntRecorder& recorder) {
-    const auto core_time = [] {
-      return internal::ProcessorTime(RUSAGE_SELF) + internal::ProcessorTime(RUSAGE_CHILDREN);
-    };
-    const auto began = std::chrono::steady_clock::now();
-    const auto core_time_before = core_time();
-    auto finished = stories.Finish(result.findings, ListenForInterrupts());
-    reporter_.ClearProgress();
-    if (!result.findings.empty()) {
-      recorder.AddShrinking(std::chrono::steady_clock::now() - began,
-                            core_time() - core_time_before);
-    }
-    if (!finished.ok()) return finished.status();
-    Note(finished->unwritten);
-    for (const Nondeterminism& found : finished->nondeterministic) {
-      LogError("run seed " + std::to_string(found.run_seed) +
-               " gave a different result on replay: the protocol is not deterministic");
-      // No report will show this violation, and it often names the cause.
-      for (const Finding& finding : result.findings) {
-        const auto& violation = finding.outcome.violation;
-        if (finding.outcome.seed != found.run_seed || !violation.has_value()) continue;
-        LogError("the first time it violated " + violation->invariant + ": " + violation->summary);
-      }
-      result.nondeterministic.push_back(found);
-      recorder.OnNondeterminism(found);
-    }
-    known_.PutNewFirst(finished->groups);
-    std::vector<FindingReport> reports;
-    for (FindingGroups::Group& group : finished->groups) {
-      const bool known = known_.Knows(group.id);
-      Note(known_.Add(group, *chosen_.runs, executor_));
-      if (known_.Allows(group)) allowed_.insert(group.report.signature);
-      const auto first = baseline_ == nullptr ? Baseline::FirstDifference()
-                                              : baseline_->FirstDifferenceIn(group.report);
-      if (options_.human()) {
-        std::cout << "\n"
-                  << (known ? "Known, as " + group.id + " of the corpus" +
-                                  (IsKnownByPlace(*group.report.outcome.violation)
-                                       ? ""
-                                       : " (probably: it fails in the same way)") +
-                                  ":\n"
-                            : "")
-                  << reporter_.Show(group.report, options_.whole_findings);
-        if (!first.lines.empty()) std::cout << "\n" << absl::StrJoin(first.lines, "\n") << "\n";
-        if (options_.allow_known && options_.baseline.empty() && !known &&
-            !group.report.needs.has_value() && !IsKnownByPlace(*group.report.outcome.violation))
-          std::cout
-              << "Only a fully shrunk finding can be matched with the corpus, so runs that are not "
-                 "in it count as new. Raise --shrink-runs, and do not use --shrink-for or "
-                 "--no-shrink.\n";
-      } else if (options_.format == "json") {
-        Json json = FindingToJson(group.report);
-        json["group"] = group.id;
-        json["known"] = known;
-        if (!first.json.is_null()) json["first_difference"] = first.json;
-        std::cout << JsonLine(Json{{"finding", json}}) << "\n";
-      }
-      first_differences_[group.report.signature] = first.lines;
-      reports.push_back(std::move(group.report));
-    }
-    if (finished->untold_kinds > 0) {
-      std::cout << "\n... and " << finished->untold_kinds
-                << " more groups of findings; --format json lists them all, --out saves them all\n";
-    }
-    return reports;
-  }
-
-  void TryWithoutDefect(const std::vector<FindingReport>& reports) {
-    if (chosen_.choices.defect.empty()) return;
-    for (const FindingReport& report : reports) {
-      const std::string text = internal::SayIfDefectIsNeedless(
-          *chosen_.runs, report.outcome.seed, report.outcome.violation->invariant, executor_);
-      if (!text.empty())
-        needless_.push_back(MakeCaveat(internal::CaveatKind::kNeedlessDefect, {text}));
-    }
-    is_defect_needless_ = !reports.empty() && needless_.size() == reports.size();
-  }
-
-  void Summarize(const HuntResult& result, const internal::Verdict& verdict,
-                 const std::vector<FindingReport>& reports, const HuntState& state) const {
-    std::optional<RunDifference> difference;
-    if (!result.nondeterministic.empty()) {
-      difference = executor_.Locate(
-          result.nondeterministic.front(), *chosen_.runs, [this] { return NewPeer(); },
-          [] { return ListenForInterrupts().load(); });
-    }
-    const std::chrono::duration<double> elapsed(state.seconds);
-    if (options_.human()) {
-      std::cout << ShowNondeterminism(result, difference, style_) << std::flush;
-    } else if (options_.format == "junit") {
-      WriteJunit(program_.name() + " hunt",
-                 internal::CasesOf({.protocol = chosen_.protocol->name(),
-                                    .result = result,
-                                    .verdict = verdict,
-                                    .reports = reports,
-                                    .allowed = allowed_,
-                                    .corpus = known_.results(),
-                                    .expects_finding = options_.expect_finding,
-                                    .seconds = state.seconds,
-                                    .first_differences = first_differences_}),
-                 std::cout);
-    } else {
-      Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
-      json["known_failing"] = known_.results().failing.size();
-      json["core_seconds"] = state.core_seconds;
-      json["shrink_seconds"] = state.shrink_seconds;
-      json["overview"] = ToJson(internal::OverviewOf(result.findings, *chosen_.runs));
-      json["first_run_seed"] = std::to_string(plan_.SeedOf(plan_.first));
-      json["growth"] = ToJson(state.growth);
-      json["made"] = RangesToJson(state.made);
-      json["never_reached"] = NeverCameUp(Required(), NameTotals(result.totals, *chosen_.protocol));
-      json["without_effect"] = chosen_.idle.notes;
-      internal::AddKeys(verdict, json);
-      std::cout << JsonLine(Json{{"hunt", json}}) << "\n";
-    }
-  }
-
-  // A shard leaves these to `merge`.
-  std::vector<std::string> Required() const {
-    return options_.shard.has_value() ? std::vector<std::string>() : options_.required;
-  }
-
-  HuntConditions Conditions() const {
-    HuntConditions conditions{
-        .caveats = standing_caveats_,
-        .allow_undecided = options_.allow_undecided,
-        .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty(),
-        .is_shard = options_.shard.has_value(),
-        .has_time_limit = plan_.time.has_value(),
-        .corpus = known_.results()};
-    for (const auto* more : {&unusable_entries_, &needless_, &baseline_caveats_})
-      conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
-    return conditions;
-  }
-
-  internal::Verdict VerdictOn(const HuntResult& result, const HuntState& state) const {
-    using Wish = internal::Evidence::Wish;
-    internal::HuntDemands demands{.wish = options_.expect_finding ? Wish::kViolation
-                                          : options_.exit_zero    ? Wish::kEither
-                                                                  : Wish::kNoViolation,
-                                  .allowance = options_.allowance,
-                                  .required = Required(),
-                                  .standing_caveats = Conditions().caveats,
-                                  .replay_command = reporter_.options().replay_command,
-                                  .is_partial = options_.shard.has_value(),
-                                  .has_fewer_faults = Conditions().has_fewer_faults,
-                                  .corpus = known_.results()};
-    demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
-                                    failed_.end());
-    if (plan_.time.has_value() && result.totals.runs < options_.plan.runs)
-      demands.seconds_until_limit = state.seconds;
-    internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
-    if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
-    if (options_.whole.empty())
-      evidence.checked += demands.corpus.entries_run;  // only they are run
-    if (options_.shard.has_value()) {
-      evidence.asked_for_nothing = options_.plan.runs == 0 && !options_.whole.empty();
-      internal::AddShardCaveat(plan_, result, evidence);
-    }
-    return internal::Decide(std::move(evidence));
-  }
-
-  const HuntOptions& options_;
-  const Program& program_;
-  const ChosenRuns& chosen_;
-  const Executor executor_;
-  Baseline* const baseline_;
-  FindingReporter reporter_;
-  HuntPlan plan_;
-  const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
-  const std::vector<internal::Caveat> standing_caveats_;
-  std::string line_typed_;  // the arguments after the program's name
-  std::unique_ptr<HuntFolder> folder_;
-  ProgressLine line_;
-  std::set<std::string> announced_;  // the signatures of the violations so far
-  const Style style_ = StyleOfOutput();
-  std::vector<internal::Caveat> failed_;    // reports and files that could not be made
-  std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
-  bool is_defect_needless_ = false;         // all do not
-  std::vector<internal::Caveat> baseline_caveats_;
-  KnownFindings known_;
-  std::vector<internal::Caveat> unusable_entries_;  // of the corpus
-  std::set<std::string> allowed_;  // the signatures of the groups that --allow-known accepts
-  std::map<std::string, std::vector<std::string>> first_differences_;  // by signature
-};
-
 // Hunts for two seconds and estimates how much a full hunt would cover.
-int DryRun(const HuntOptions& options) {
+int DryRun(const HuntArguments& options) {
   HuntPlan plan = options.plan;
   plan.time = std::chrono::seconds(2);
   plan.keep_going = true;
@@ -675,7 +93,7 @@ int DryRun(const HuntOptions& options) {
   return measured->interrupted ? kWasInterrupted : kNothingFound;
 }
 
-void NoteWhatHasNoEffect(Subcommand& command, const HuntOptions& options) {
+void NoteWhatHasNoEffect(Subcommand& command, const HuntArguments& options) {
   const auto unless = [](const bool& flag) { return [&flag] { return !flag; }; };
   command.OnlyIf(
       {"--most-findings"},
@@ -696,7 +114,7 @@ void NoteWhatHasNoEffect(Subcommand& command, const HuntOptions& options) {
   command.OnlyIf(of_findings, unless(options.sabotage), "with --sabotage");
 }
 
-void AddHowLong(Subcommand& command, HuntOptions& options) {
+void AddHowLong(Subcommand& command, HuntArguments& options) {
   command.Group("Duration");
   command.Add("--runs", options.runs, "Execute N runs, or the range FROM..TO (excluding TO)");
   command.Add("--for,--timeout", options.time,
@@ -712,7 +130,7 @@ void AddHowLong(Subcommand& command, HuntOptions& options) {
               "With --keep-going, stop after N findings. 0: no limit, as in a shard");
 }
 
-void AddFindings(Subcommand& command, HuntOptions& options) {
+void AddFindings(Subcommand& command, HuntArguments& options) {
   command.Group("Findings and output");
   command
       .Add("-o,--out", options.out,
@@ -739,7 +157,7 @@ void AddFindings(Subcommand& command, HuntOptions& options) {
               "the limit is a number of events, so that a busy machine gives the same scenario");
 }
 
-void AddVerdict(Subcommand& command, HuntOptions& options) {
+void AddVerdict(Subcommand& command, HuntArguments& options) {
   command.Group("Verdict");
   command.Add(
       "--baseline", options.baseline,
@@ -767,7 +185,7 @@ void AddVerdict(Subcommand& command, HuntOptions& options) {
   command.AddHiddenFlag(kServeRepetitions, options.serve_repetitions);
 }
 
-void AddLongHunts(Subcommand& command, HuntOptions& options) {
+void AddLongHunts(Subcommand& command, HuntArguments& options) {
   command.Group("Long hunts");
   command.AddFlag("--resume", options.resume,
                   "Continue the hunt in --out, if there is one, from where it was killed or ended");
@@ -786,7 +204,7 @@ void AddLongHunts(Subcommand& command, HuntOptions& options) {
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");
 }
 
-int RunHunt(const HuntOptions& options) {
+int RunHunt(const HuntArguments& options) {
   LetChildrenPrintToError(!options.human());
   if (options.serve_repetitions) {
     ServeRepetitions(*options.chosen->runs, STDIN_FILENO, STDOUT_FILENO);
@@ -801,13 +219,13 @@ int RunHunt(const HuntOptions& options) {
   const auto baseline =
       StartBaseline(options.baseline, options.context, &*options.chosen, options.children, caveats);
   if (!baseline.ok()) return RefuseInput(baseline.status(), "--baseline");
-  return OneHunt(options, baseline->get(), std::move(caveats)).Run();
+  return RunOneHunt(options, baseline->get(), std::move(caveats));
 }
 
 }  // namespace
 
 CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
-  const auto options = std::make_shared<HuntOptions>(context);
+  const auto options = std::make_shared<HuntArguments>(context);
   command.AddExample("--for 5m", "Hunt for five minutes on all cores, until the first violation");
   command.AddExample("--runs 1000 --seed 1 --format junit",
                      "The same 1,000 runs each time, for CI");
@@ -833,7 +251,7 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
                  "--keep-going", "--out", "--format"});
   NoteWhatHasNoEffect(command, *options);
   return {.run = [options] { return RunHunt(*options); },
-          .check = [options] { return CheckHuntOptions(*options); },
+          .check = [options] { return CheckHuntArguments(*options); },
           .chosen = &options->chosen};
 }
 
