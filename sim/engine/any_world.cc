@@ -52,22 +52,8 @@ void AnyWorld::Adopt(std::unique_ptr<AnyNodes> nodes) {
 }
 
 void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
-  // All state is new, so that no member can leak from one run into the next. The exceptions belong
-  // to the protocol, or keep their memory and are started below.
-  const auto kept = [](AnyWorld& of) {
-    return std::tie(of.nodes_, of.parts_, of.has_files_, of.tells_faults_, of.has_timer_values_,
-                    of.adversary_, of.states_, of.faults_, of.timers_, of.clocks_);
-  };
-  // These get their new values by a copy, which unlike a move leaves them their memory.
-  const auto copied = [](AnyWorld& of) {
-    return std::tie(of.paused_events_, of.leaving_, of.earlier_faults_, of.progress_,
-                    of.node_steps_, of.queue_);
-  };
-  AnyWorld fresh(nullptr);
-  copied(*this) = copied(fresh);
-  auto to_keep = std::tuple_cat(kept(*this), copied(*this));
-  std::tuple_cat(kept(fresh), copied(fresh)).swap(to_keep);
-  *this = std::move(fresh);
+  const RunState fresh;
+  RunState::operator=(fresh);  // a copy, unlike a move, leaves the containers their memory
   entropy_salt_ = options.entropy_salt;
   Turn& turn = nodes().turn();
   turn.healed = turn.crashed = false;

@@ -38,7 +38,54 @@ namespace stampede {
 
 class AnyChecks;
 
-class AnyWorld : public internal::WorldView {
+class AnyWorld;
+
+namespace internal {
+// The state of one run. AnyWorld::Start() replaces it as a whole, so that none of it can leak from
+// one run into the next.
+class RunState {
+  friend class stampede::AnyWorld;
+
+  NodeSlots slots_;
+  std::uint64_t entropy_salt_ = 0;
+  bool guesses_roles_ = false;
+  bool holds_syncs_ = false;  // all of them
+
+  Time now_;
+  std::uint64_t step_ = 0;
+  std::uint64_t fingerprint_ = 0;
+  bool healed_ = false;
+  std::uint64_t healed_after_ = 0;
+  std::uint64_t latest_copy_ = 0;
+  internal::ExamStage exam_;
+  std::optional<std::size_t> held_timers_;  // the slot of their client
+
+  // The latest step.
+  std::size_t latest_slot_ = 0;
+  InputKind input_{};
+  bool role_changed_ = false;
+  bool is_unusual_ = false;  // more than its effects may follow it
+  Cause cause_;
+  MessagePlace sending_;
+
+  ReplicaSet up_;
+  std::vector<Scheduled> paused_events_;
+  // InvokeOperation::to, by client and place in its script.
+  std::map<std::pair<std::uint16_t, std::uint64_t>, NodeId> receivers_;
+  std::vector<Effect> leaving_;  // empty except inside EndSync()
+
+  std::uint64_t window_ = 0;
+  bool faults_strike_ = false;  // faults_.StrikesMessages()
+  FaultState earlier_faults_;   // the faults before the latest change
+  WhoMustProgress progress_;
+  Calm calm_;
+  RoleGuess guess_;
+  std::vector<std::uint64_t> node_steps_;  // the storage of WindowStart::node_steps
+  EventQueue queue_;
+};
+}  // namespace internal
+
+class AnyWorld : public internal::WorldView, private internal::RunState {
  public:
   explicit AnyWorld(std::unique_ptr<AnyNodes> nodes);
   // A fork of `other`. `nodes` are a copy of its nodes. A fork must stay on the same thread.
@@ -318,52 +365,18 @@ class AnyWorld : public internal::WorldView {
   Did DoNow(const MakeAutomatic& command);
   Did DoNow(const BeginExam& command);
 
+  // These outlive a run: they belong to the protocol, or Start() resets them and keeps their
+  // memory. All other state belongs in RunState.
   OwnNodes nodes_;
   AnyNodes::Parts parts_;
   AnyAdversary adversary_;
-  NodeSlots slots_;
-  std::uint64_t entropy_salt_ = 0;
   bool has_files_ = false;
   bool tells_faults_ = false;  // to replicas, before each step
   bool has_timer_values_ = false;
-  bool guesses_roles_ = false;
-  bool holds_syncs_ = false;  // all of them
-
-  Time now_;
-  std::uint64_t step_ = 0;
-  std::uint64_t fingerprint_ = 0;
-  bool healed_ = false;
-  std::uint64_t healed_after_ = 0;
-  std::uint64_t latest_copy_ = 0;
-  internal::ExamStage exam_;
-  std::optional<std::size_t> held_timers_;  // the slot of their client
-
-  // The latest step.
-  std::size_t latest_slot_ = 0;
-  InputKind input_{};
-  bool role_changed_ = false;
-  bool is_unusual_ = false;  // more than its effects may follow it
-  Cause cause_;
-  MessagePlace sending_;
-
   std::vector<Node> states_;  // by slot
-  ReplicaSet up_;
   Timers timers_;
   Clocks clocks_;
-  std::vector<Scheduled> paused_events_;
-  // InvokeOperation::to, by client and place in its script.
-  std::map<std::pair<std::uint16_t, std::uint64_t>, NodeId> receivers_;
-  std::vector<Effect> leaving_;  // empty except inside EndSync()
-
-  std::uint64_t window_ = 0;
   FaultState faults_;
-  bool faults_strike_ = false;  // faults_.StrikesMessages()
-  FaultState earlier_faults_;   // the faults before the latest change
-  WhoMustProgress progress_;
-  Calm calm_;
-  RoleGuess guess_;
-  std::vector<std::uint64_t> node_steps_;  // the storage of WindowStart::node_steps
-  EventQueue queue_;
 };
 
 }  // namespace stampede
