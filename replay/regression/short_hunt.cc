@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "stampede/replay/driver/described_protocol.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
@@ -20,21 +21,6 @@
 
 namespace stampede::internal {
 namespace {
-
-// The fault types that a step stands for, besides the one that has its name in FaultsOf().
-constexpr std::pair<std::string_view, std::string_view> kTypesOfStep[] = {
-    {"hold", "delay,reorder"},
-    {"delay", "reorder"},
-    {"drop", "partition,one-way-partition,flapping-partition,cut-link"},
-    {"cut", "partition,one-way-partition,flapping-partition,cut-link,drop"},
-    {"lossy-link", "drop"},
-    {"restart", "targeted-crash"},
-    {"fast clock", "clock-drift"},
-    {"slow clock", "clock-drift"},
-    {"lasting cut", "lasting-isolation,lasting-one-way-isolation,lasting-cuts"},
-    {"lasting lossy-link", "lasting-loss"},
-    {"lasting fast clock", "lasting-drift"},
-    {"lasting slow clock", "lasting-drift"}};
 
 FaultChoice FaultTypesOf(const scenario::Scenario& saved, const Vocabulary& vocabulary) {
   FaultStrengths faults = FaultsOf(saved);
@@ -47,17 +33,16 @@ FaultChoice FaultTypesOf(const scenario::Scenario& saved, const Vocabulary& voca
   }
   std::vector<FaultKind> kinds;
   if (saved.random.has_value()) kinds = OtherFaultKinds(saved.random->faults.off);
-  const auto add = [&kinds](std::string_view names) {
-    if (const auto more = ParseFaultKinds(names); more.ok())
-      kinds.insert(kinds.end(), more->begin(), more->end());
-  };
   for (const auto& fault : faults) {
     std::string name = fault.first;
     std::ranges::replace(name, ' ', '-');
-    add(name);
+    if (const auto more = ParseFaultKinds(name); more.ok())
+      kinds.insert(kinds.end(), more->begin(), more->end());
   }
-  for (const auto& [name, types] : kTypesOfStep) {
-    if (faults.contains(std::string(name))) add(types);
+  for (const FaultRow& row : kFaultTable) {
+    for (const absl::string_view step : absl::StrSplit(std::string(row.steps), ',')) {
+      if (faults.contains(std::string(step))) kinds.push_back(row.kind);
+    }
   }
   FaultChoice choice;
   choice.DrawOnly(kinds);
@@ -161,9 +146,12 @@ RunSpec ShortHunt::SpecOf(std::uint64_t number) const {
                     settings.faults, ordinary_->protocol().has_lie_hook());
   spec.replicas = settings.byzantine.WithTwins(identities);
   // Binaries get few runs, so each has the faults that other hunts have only in some.
-  for (const FaultKind kind : {FaultKind::kStall, FaultKind::kStop, FaultKind::kLostReplies,
-                               FaultKind::kHungDisk, FaultKind::kAction}) {
-    if (settings.faults.Allows(kind)) settings.faults.SetRate({kind, kMillion});
+  for (const FaultRow& row : kFaultTable) {
+    using enum FaultNeeds;
+    const bool is_of_binaries =
+        row.needs == kThreads || row.needs == kActions || row.needs == kServers;
+    if (is_of_binaries && !IsLasting(row.kind) && settings.faults.Allows(row.kind))
+      settings.faults.SetRate({row.kind, kMillion});
   }
   if (settings.faults.Allows(FaultKind::kKill) && !FaultsOf(*saved_).contains("nothing"))
     settings.faults.SetRate({FaultKind::kKill, kMillion});
