@@ -28,7 +28,8 @@ struct AimOptions {
   std::vector<std::string> examined_kinds = {};  // of operations; empty: all
 };
 
-// Describes the next operation of the exam (sim/engine/exam.h).
+// Describes the next operation of the post-recovery check
+// (sim/post_recovery/post_recovery_check.h).
 struct Question {
   enum class Is : std::uint8_t {
     kNone,    // the exam has all its answers

@@ -17,7 +17,7 @@ namespace stampede {
 
 namespace internal {
 
-// How far the exam (sim/engine/exam.h) has come.
+// How far the post-recovery check (sim/post_recovery/post_recovery_check.h) has come.
 struct ExamStage {
   bool has_begun = false;
   bool judges_rest = false;  // what has come true must stay so

@@ -23,15 +23,24 @@ struct LivenessDemand {
   bool progress = false;
 };
 
-// The parts of the exam (sim/engine/exam.h). They are disabled like invariants, but their
-// violations have the names of the liveness invariants.
+// The parts of the post-recovery check (sim/post_recovery/post_recovery_check.h). They are disabled
+// like invariants, but their violations have the names of the liveness invariants.
 inline constexpr std::string_view kExamName = "exam";  // all three
 inline constexpr std::string_view kExamRestName = "exam-rest";
 inline constexpr std::string_view kExamAnswersName = "exam-answers";
 inline constexpr std::string_view kExamWritesName = "exam-writes";
+// Those names are in stored files. The manual and hints use these, and both are accepted.
+constexpr std::string_view DisplayNameOfCheck(std::string_view name) {
+  if (name == kExamName) return "post-recovery";
+  if (name == kExamRestName) return "post-recovery-idle";
+  if (name == kExamAnswersName) return "post-recovery-responses";
+  return name == kExamWritesName ? "post-recovery-writes" : name;
+}
 constexpr bool IsOfExam(std::string_view name) {
-  return name == kExamName || name == kExamRestName || name == kExamAnswersName ||
-         name == kExamWritesName;
+  const auto is = [name](std::string_view part) {
+    return name == part || name == DisplayNameOfCheck(part);
+  };
+  return is(kExamName) || is(kExamRestName) || is(kExamAnswersName) || is(kExamWritesName);
 }
 // For how many timeouts the exam watches that something stays true.
 inline constexpr std::uint32_t kTimeoutsOfRest = 10;

@@ -95,7 +95,7 @@ class InvariantSet {
   static bool IsOfLiveness(std::string_view name) { return stampede::IsOfLiveness(name); }
   // Whether a run has to come to an end by itself.
   bool demands_liveness() const { return liveness_.DemandsAnything(); }
-  // For the exam (sim/engine/exam.h).
+  // For the post-recovery check (sim/post_recovery/post_recovery_check.h).
   bool Demands(std::string_view name) const { return liveness_.Demands(InvariantInfo{name, ""}); }
   Agreement AgreementIn(const Observation<P>& seen) { return liveness_.AgreementIn(seen); }
 

@@ -71,7 +71,9 @@ class Liveness {
   }
   bool Demands(const InvariantInfo& info) const {
     if (kRotatesLeaders<P> && info.name == kStabilityName) return false;
-    return std::find(off_.begin(), off_.end(), info.name) == off_.end();
+    return std::none_of(off_.begin(), off_.end(), [&info](const std::string& name) {
+      return name == info.name || name == DisplayNameOfCheck(info.name);
+    });
   }
   bool DemandsAnything() const {
     return Demands(kProgress) || Demands(kConvergence) || Demands(kStability) || Demands(kDuties);

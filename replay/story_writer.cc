@@ -112,7 +112,10 @@ void StoryWriter::OnCommand(const Command& command, Time now) {
     if (tags_lines_ && !StepsAreOpaque(vocabulary_)) faults.ClearJumps();
     NoteFaults(now, faults);
   } else if (std::holds_alternative<BeginExam>(command)) {
-    Between({LineKind::kOther, now, {}, "the cluster has recovered, and the exam begins"});
+    Between({LineKind::kOther,
+             now,
+             {},
+             "the cluster has recovered, and the post-recovery check begins"});
   }  // other commands show up as the steps that they cause, or as lost messages
 }
 

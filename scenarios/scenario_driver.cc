@@ -203,7 +203,7 @@ bool ScenarioDriver::BeginsExam(RunControl& run) {
   if (run.Do(BeginExam{})) return true;
   if (scenario_->exam.has_value()) {
     result_.remarks.emplace_back(
-        "The exam (the final test after recovery) checked nothing: progress is not guaranteed "
+        "The post-recovery check did not run: progress is not guaranteed "
         "under these faults, or there is nothing to request or observe.");
   }
   return false;

@@ -17,7 +17,7 @@ stampede_library(sim
     byzantine/liar.h byzantine/options.h byzantine/rounds_adversary.h byzantine/steps.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
-    engine/count_runs.h engine/exam.h exam/lone_requests.h
+    engine/count_runs.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
@@ -41,7 +41,7 @@ stampede_library(sim
     byzantine/liar.cc byzantine/options.cc byzantine/rounds_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
-    engine/coverage.cc engine/draw_options.cc engine/exam.cc exam/lone_requests.cc
+    engine/coverage.cc engine/draw_options.cc post_recovery/post_recovery_check.cc post_recovery/lone_requests.cc
     engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
     engine/type_numbers.cc engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
     faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc faults/spare.cc
@@ -52,6 +52,7 @@ stampede_test(sim_test
   SOURCES
     barrier_test.cc byzantine/byzantine_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
     ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
+    adversaries/turns/fault_pairs_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc typed/record_size_test.cc
     workload_test.cc world_test.cc
   DEPENDS

@@ -115,7 +115,8 @@ struct HoldSync {
 // operations after those of their scripts.
 struct MakeAutomatic {};
 
-// Begins the exam (engine/exam.h), if the run has one and has healed.
+// Begins the post-recovery check (sim/post_recovery/post_recovery_check.h), if the run has one and
+// has healed.
 struct BeginExam {};
 
 using Command =

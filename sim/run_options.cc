@@ -46,7 +46,8 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
     return error("disk_latency, clock_offset_max and liveness_bound are between 0 and 1h");
   }
   if (settings.exam.timeouts > ExamOptions::kMostTimeouts)
-    return error("an exam idles for at most ", ExamOptions::kMostTimeouts, " timeouts");
+    return error("the post-recovery check idles for at most ", ExamOptions::kMostTimeouts,
+                 " timeouts");
   return Validate(settings.faults);
 }
 

@@ -67,7 +67,7 @@ struct WorkloadOptions {
                   goes_on, burst, values, spares_checkers, load)
 };
 
-// See engine/exam.h.
+// See sim/post_recovery/post_recovery_check.h.
 struct ExamOptions {
   static constexpr std::uint32_t kMostTimeouts = 100'000;
   std::uint32_t timeouts = 0;                // for which the cluster idles; 0: there is no exam

@@ -191,7 +191,7 @@ TEST(Verdicts, AHuntSaysWhenItCannotCheckTheBoundsOnLeaders) {
 TEST(Verdicts, SharesOfStrategiesAreThoseThatTheOptionsLeave) {
   const Result hunt =
       Stampede("hunt abd --runs 20 --seed 1 --jobs 1 --latency 1ms --coverage", ShippedProtocols());
-  EXPECT_THAT(hunt, Ends(0, "sprints 61.5%"));
+  EXPECT_THAT(hunt, Ends(0, "short-swarm 61.5%"));
   EXPECT_THAT(hunt, testing::Not(Ends(0, "walks")));
 }
 

@@ -49,11 +49,22 @@ TEST(HuntSeed, OfABenchmarkMayBeACommitHash) {
   EXPECT_THAT(result.out, HasSubstr("seed 255,")) << result.err;
 }
 
+TEST(RenamedStrategy, HasBothNamesInFlagsAndTheOldOneInJson) {
+  const std::string hunt =
+      "hunt abd --defect no-write-back --seed 1 --jobs 1 --no-shrink --strategy ";
+  for (const std::string name : {"sprints", "short-swarm"}) {
+    EXPECT_THAT(Stampede(hunt + name).out, HasSubstr("Found by:    --strategy short-swarm"));
+    EXPECT_THAT(Stampede(hunt + name + " --format json").out, HasSubstr(R"("strategy":"sprints")"));
+  }
+}
+
 TEST(ListStrategies, DescribesEachStrategy) {
   const Result result = Stampede("list strategies");
   EXPECT_EQ(result.code, 0) << result.err;
-  for (const std::string_view name : EnumNames(Strategy()))
-    EXPECT_THAT(result.out, ContainsRegex("  " + std::string(name) + "  +[a-z]"));
+  for (std::size_t i = 0; i < kStrategyCount; ++i) {
+    const std::string name(DisplayName(static_cast<Strategy>(i)));
+    EXPECT_THAT(result.out, ContainsRegex("  " + name + "  +[a-z]"));
+  }
   EXPECT_THAT(result.out, HasSubstr("  portfolio  "));
   EXPECT_THAT(Stampede("list").out, HasSubstr("  strategies  "));
 }

@@ -230,7 +230,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& 
     if (RunsAreSlow(protocol.vocabulary()) ? !PacedAdversary::Supports(strategy)
                                            : IsTimeless(strategy) && has_lasting)
       continue;
-    possible += (possible.empty() ? "" : ", ") + std::string(EnumName(strategy));
+    possible += (possible.empty() ? "" : ", ") + std::string(DisplayName(strategy));
     RunChoices own = choices;
     own.defect.clear();
     own.strategy = strategy;

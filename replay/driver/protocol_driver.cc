@@ -28,8 +28,8 @@ absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices
   const bool of_swarm = !faults.rates.empty() || choices.beyond_fault_model;
   if (!choices.strategy.has_value()) return of_swarm ? Strategy::kSwarm : choices.strategy;
   const auto refuse = [&](const std::string& why) {
-    return absl::InvalidArgumentError("the strategy '" + std::string(EnumName(*choices.strategy)) +
-                                      "' " + why);
+    return absl::InvalidArgumentError("the strategy '" +
+                                      std::string(DisplayName(*choices.strategy)) + "' " + why);
   };
   if (of_swarm && choices.strategy != Strategy::kSwarm) {
     return refuse(

@@ -108,8 +108,8 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kDamaged, "damaged", kBadInput, "Some files are damaged."},
 
     {CaveatKind::kExam, "exam", kUndecided,
-     "The exam (the final test after recovery) was skipped in every run that should have had one "
-     "($0), because $1. So nothing checked that the cluster keeps working.", "no run had the exam"},
+     "The post-recovery check was skipped in every run that should have had one "
+     "($0), because $1. So nothing checked that the cluster keeps working.", "no run had the post-recovery check"},
     {CaveatKind::kStillRecovering, "still recovering", kNothingFound,
      "These nodes were still recovering when a run ended, although all faults had healed: $0.",
      "some nodes did not finish recovering", FromNotes::kWithRun},

@@ -117,6 +117,23 @@ constexpr int kTagShift = 48;
 
 }  // namespace
 
+std::string_view DisplayName(Strategy strategy) {
+  switch (strategy) {
+    case Strategy::kPlaces: return "crash-points";
+    case Strategy::kSprints: return "short-swarm";
+    case Strategy::kTwists: return "targeted";
+    case Strategy::kExiles: return "stale-members";
+    default: return EnumName(strategy);
+  }
+}
+
+std::optional<Strategy> ParseStrategy(std::string_view name) {
+  for (const StrategyRow& row : kStrategyRows) {
+    if (name == DisplayName(row.strategy) || name == EnumName(row.strategy)) return row.strategy;
+  }
+  return std::nullopt;
+}
+
 std::uint32_t ShareOf(Strategy strategy) {
   const StrategyRow& row = RowOf(strategy);
   if (row.every != 0) return static_cast<std::uint32_t>(kMillion / row.every);

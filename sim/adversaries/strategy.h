@@ -41,6 +41,11 @@ constexpr auto EnumNames(Strategy) {
 }
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
+// The name in the manual and in text output. Files and JSON have the one above, and flags take
+// both.
+std::string_view DisplayName(Strategy strategy);
+std::optional<Strategy> ParseStrategy(std::string_view name);
+
 // A mix of strategies: each run seed names the strategy of its run.
 inline constexpr std::string_view kPortfolio = "portfolio";
 

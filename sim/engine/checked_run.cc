@@ -29,7 +29,7 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   next_look_ = 0;
   storm_ = internal::StormWatch(size.replicas, size.clients, options.liveness_bound);
   if (!checks_->demands_liveness()) storm_.GrantLittle();
-  exam_.Start(options.exam);
+  post_recovery_.Start(options.exam);
   checks_->Start(options);
   world_->Start(options, seed);
 }
@@ -120,7 +120,8 @@ void CheckedRun::Hurry(std::uint64_t until) {
 // A run without a driver may go on up to step number `until`.
 void CheckedRun::GoOn(bool driven, std::uint64_t until) {
   if (settled() && !IsDriverInCharge()) {
-    if (exam_.is_due() && internal::WaitsOnlyForRestart(*this)) return Wait(AnyWorld::kForever);
+    if (post_recovery_.is_due() && internal::WaitsOnlyForRestart(*this))
+      return Wait(AnyWorld::kForever);
     if (!Do(BeginExam{})) EndAsDone();
     return;
   }
@@ -129,7 +130,7 @@ void CheckedRun::GoOn(bool driven, std::uint64_t until) {
   const auto is_directed = [this] {
     return !world_->healed() && world_->steps() >= adversary().get().directs_from();
   };
-  if (!driven && exam_.is_under_way()) return Wait(AnyWorld::kForever);
+  if (!driven && post_recovery_.is_under_way()) return Wait(AnyWorld::kForever);
   if (!driven) return is_directed() ? adversary().get().Direct(*this) : Hurry(until);
   switch (AskDriver()) {
     case DriverAct::kPassed:
@@ -163,10 +164,10 @@ bool CheckedRun::AdvanceBefore(Time end) {
   if (!world_->NextStep(end)) return false;
   // The replica may restart after the deadline, and then needs time to catch up.
   if (waits_for_restart) checks_->Disturb(world_->now());
-  if (exam_.is_under_way()) exam_.BeforeChecks(*world_, *checks_);
+  if (post_recovery_.is_under_way()) post_recovery_.BeforeChecks(*world_, *checks_);
   Check();
   world_->FinishStep();
-  if (exam_.is_under_way() && !ended()) Examine(/*is_quiet=*/false);
+  if (post_recovery_.is_under_way() && !ended()) Examine(/*is_quiet=*/false);
   driver_.AfterStep();
   return true;
 }
@@ -211,19 +212,21 @@ void CheckedRun::DrainDisks() {
 // --- Ending --------------------------------------------------------------------------------------
 
 bool CheckedRun::BeginItsExam() {
-  return exam_.is_due() && world_->healed() && exam_.Begin(*world_, *checks_) &&
+  return post_recovery_.is_due() && world_->healed() && post_recovery_.Begin(*world_, *checks_) &&
          world_->Do(BeginExam{}, [] {});
 }
 
 void CheckedRun::Examine(bool is_quiet) {
-  if (auto violation = exam_.GoOn(*world_, *checks_, is_quiet)) Violate(*std::move(violation));
+  if (auto violation = post_recovery_.GoOn(*world_, *checks_, is_quiet))
+    Violate(*std::move(violation));
 }
 
 // Called when no event is left.
 void CheckedRun::HealOrEnd() {
   if (!world_->healed()) return world_->Heal();
-  if (auto violation = exam_.CheckSilence(*world_)) return Violate(*std::move(violation));
-  if (exam_.is_under_way() && AdvanceBefore(AnyWorld::kForever)) return;  // a timer was released
+  if (auto violation = post_recovery_.CheckSilence(*world_)) return Violate(*std::move(violation));
+  if (post_recovery_.is_under_way() && AdvanceBefore(AnyWorld::kForever))
+    return;  // a timer was released
   const bool was_settled = settled();
   AnyChecks::Quiet quiet = checks_->CheckQuiet(*world_);
   if (quiet.violation.has_value()) return Violate(*std::move(quiet.violation));
@@ -231,9 +234,9 @@ void CheckedRun::HealOrEnd() {
     case AnyChecks::Quiet::Is::kAtRest: return EndWith(Ending::kDone);
     case AnyChecks::Quiet::Is::kStuck: return EndWith(Ending::kStuck);
     case AnyChecks::Quiet::Is::kSettled:
-      if (exam_.is_under_way()) return Examine(/*is_quiet=*/true);
+      if (post_recovery_.is_under_way()) return Examine(/*is_quiet=*/true);
       // A driver that waited for the run to settle may have more to do.
-      if (was_settled || (!IsDriverInCharge() && !exam_.is_due())) EndAsDone();
+      if (was_settled || (!IsDriverInCharge() && !post_recovery_.is_due())) EndAsDone();
   }
 }
 
@@ -314,9 +317,11 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
     lines.push_back("each message takes at least " + ShowDuration(latency) +
                     ", so timeouts must grow beyond " + ShowDuration(world_->nodes().Timeout()));
   }
-  if (exam_.is_under_way()) {
-    lines.push_back("the exam found this: the cluster had recovered, and was left idle for up to " +
-                    std::to_string(world_->settings().exam.timeouts) + " timeouts");
+  if (post_recovery_.is_under_way()) {
+    lines.push_back(
+        "the post-recovery check found this: the cluster had recovered, and was left idle for up "
+        "to " +
+        std::to_string(world_->settings().exam.timeouts) + " timeouts");
   }
   violation.details.insert(violation.details.begin(), lines.begin(), lines.end());
 }
@@ -335,7 +340,7 @@ void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) 
 
   internal::GuaranteeUse use;
   checks_->AddGuaranteeUse(use);
-  exam_.AddGuaranteeUse(use);
+  post_recovery_.AddGuaranteeUse(use);
   if (use.shares_term) notes.Note(CaveatKind::kSharedTerm);
   for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
     const auto one = static_cast<Guarantee>(i);
@@ -357,7 +362,7 @@ RunOutcome CheckedRun::outcome() const {
                       (outcome.ending == Ending::kExcused || checks_->undecided());
   checks_->AddNotes(outcome.notes);
   if (outcome.ending == Ending::kDone || outcome.halted())
-    exam_.AddNotes(*world_, *checks_, outcome.notes);
+    post_recovery_.AddNotes(*world_, *checks_, outcome.notes);
   if (outcome.halted() && world_->healed())
     WhoMustProgress::NoteExcuse(world_->nodes(), world_->up(), world_->connectivity(),
                                 outcome.notes);

@@ -11,8 +11,8 @@
 #include "absl/functional/function_ref.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
-#include "stampede/sim/engine/exam.h"
 #include "stampede/sim/engine/storm_watch.h"
+#include "stampede/sim/post_recovery/post_recovery_check.h"
 #include "stampede/sim/run_control.h"
 #include "stampede/sim/run_outcome.h"
 
@@ -47,8 +47,8 @@ class CheckedRun {
 
   bool ended() const { return outcome_.ending != Ending::kNone; }
   // Whether the checks wait for nothing, and no exam is under way.
-  bool settled() const { return checks_->settled() && !exam_.is_under_way(); }
-  const Exam& exam() const { return exam_; }
+  bool settled() const { return checks_->settled() && !post_recovery_.is_under_way(); }
+  const PostRecoveryCheck& exam() const { return post_recovery_; }
   // The outcome so far.
   RunOutcome outcome() const;
   AnyWorld& any_world() { return *world_; }
@@ -111,7 +111,7 @@ class CheckedRun {
   std::uint64_t latest_step_ = 0;  // the step at which the time `latest_` was first seen
   std::uint64_t next_look_ = 0;    // the next step at which CheckThatItEnds() runs
   internal::StormWatch storm_;
-  Exam exam_;
+  PostRecoveryCheck post_recovery_;
 };
 
 }  // namespace stampede

@@ -42,7 +42,7 @@ RunTotals TotalsOfNoRun(const ProtocolFacts& facts, const AnyChecks& checks) {
         {part + std::string(judged.check), std::string(judged.unit), {}, 0, judged.is_required});
   };
   checks.Count(add);
-  Exam().Count(add);
+  PostRecoveryCheck().Count(add);
   return totals;
 }
 

@@ -121,10 +121,11 @@ void Debts::CompareLateWrites(const std::string& key, const Views& views,
     if (!value.has_value() || owed.late.contains(*value) || owed.in_doubt.contains(*value))
       continue;
     if (shortfall.details.empty()) {
-      shortfall.details.push_back(absl::StrCat(
-          "the exam wrote after all nodes had agreed, and all clocks had passed that time; if an "
-          "older write may still win, disable ",
-          std::string(kExamWritesName)));
+      shortfall.details.push_back(
+          absl::StrCat("the post-recovery check wrote after all nodes had agreed, and all clocks "
+                       "had passed that time; if an "
+                       "older write may still win, disable ",
+                       std::string(DisplayNameOfCheck(kExamWritesName))));
     }
     Complain(shortfall, 1, true,
              absl::StrCat(PlaceOf(key, node), " still has ", *value, ": ", owed.how));
@@ -415,7 +416,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   if (RelapsesAgain(*round, shortfall)) {
     judged_ += round->reads;
     shortfall.details.push_back("if the system is right to do so, disable " +
-                                std::string(kExamRestName));
+                                std::string(DisplayNameOfCheck(kExamRestName)));
     return Finding("final reads agree for a while, and then lose a write again",
                    std::move(shortfall.details), "diverged-again");
   }

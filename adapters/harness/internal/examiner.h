@@ -1,5 +1,6 @@
-// Makes the operations of the exam (sim/engine/exam.h): each type on each key. They follow from
-// what clients have done in the run, so a scenario has the exam of the run that it was made from.
+// Makes the operations of the post-recovery check (sim/post_recovery/post_recovery_check.h): each
+// type on each key. They follow from what clients have done in the run, so a scenario has the exam
+// of the run that it was made from.
 #ifndef STAMPEDE_HARNESS_INTERNAL_EXAMINER_H_
 #define STAMPEDE_HARNESS_INTERNAL_EXAMINER_H_
 

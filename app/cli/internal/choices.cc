@@ -23,6 +23,12 @@
 namespace stampede {
 namespace {
 
+std::vector<std::string> StrategyNames() {
+  std::vector<std::string> names(kStrategyCount);
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = DisplayName(static_cast<Strategy>(i));
+  return names;
+}
+
 // The options that reproduce `profile`: "" or " --...". Avoids --profile, whose file may change.
 std::string OptionsOf(const Profile& profile) {
   std::string options;
@@ -333,8 +339,7 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
   command.Add("--events", events_,
               "Heal all faults after N steps, except permanent ones. Default: 2000, and fewer in "
               "the short runs of some strategies");
-  constexpr auto kNames = EnumNames(Strategy());
-  const std::vector<std::string> strategies(kNames.begin(), kNames.end());
+  const std::vector<std::string> strategies = StrategyNames();
   command
       .Add("--strategy", strategy_,
            "How a run chooses its faults: " + absl::StrJoin(strategies, ", ") + ", or " +
@@ -388,10 +393,10 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
                   "--outstanding: a client cannot have " + std::to_string(outstanding) +
                       " concurrent operations");
   choices.profile = ParseProfile(errors);
-  choices.strategy = ParseEnum<Strategy>(strategy_);
+  choices.strategy = ParseStrategy(strategy_);
   errors.RefuseIf(!choices.strategy.has_value() && strategy_ != kPortfolio,
                   "--strategy: there is no strategy '" + strategy_.substr(0, 64) + "'" +
-                      Suggestion(strategy_, EnumNames(Strategy())));
+                      Suggestion(strategy_, StrategyNames()));
   if (!errors.first().ok()) return errors.first();
   return choices;
 }

@@ -181,7 +181,7 @@ std::string ShowStrategies(const SeededRuns& runs) {
   std::string text;
   for (std::size_t i = 0; i < kStrategyCount; ++i) {
     if (shares[i] == 0) continue;
-    text += (text.empty() ? "" : ", ") + std::string(EnumName(static_cast<Strategy>(i))) +
+    text += (text.empty() ? "" : ", ") + std::string(DisplayName(static_cast<Strategy>(i))) +
             Decimal(" %.3g%%", shares[i]);
   }
   return "Strategies, by their share of the runs: " + text + "\n";

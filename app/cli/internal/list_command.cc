@@ -96,7 +96,7 @@ std::string_view DescribeStrategy(Strategy strategy) {
 
 void ListStrategies() {
   for (std::size_t i = 0; i < kStrategyCount; ++i) {
-    PrintNamed(EnumName(static_cast<Strategy>(i)), DescribeStrategy(static_cast<Strategy>(i)));
+    PrintNamed(DisplayName(static_cast<Strategy>(i)), DescribeStrategy(static_cast<Strategy>(i)));
   }
   PrintNamed(kPortfolio, "the default: a mix of all strategies, one for each run");
 }

@@ -121,7 +121,8 @@ Lines FootOf(const FindingReport& report) {
     foot.push_back("  Trace:       " + report.trace_file +
                    (report.scenario_violation.has_value() ? " (of the origin)" : ""));
   }
-  if (!report.strategy.empty()) foot.push_back("  Found by:    --strategy " + report.strategy);
+  if (const auto strategy = ParseStrategy(report.strategy))
+    foot.push_back("  Found by:    --strategy " + std::string(DisplayName(*strategy)));
   return foot;
 }
 

@@ -289,7 +289,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
   if (result.passed() && HasLostItsExam(*scenario)) {
     result.not_checked.emplace_back(
-        R"(This finding of an earlier version lost its exam when it was changed to expect "pass", )"
+        R"(This finding of an earlier version lost its post-recovery check when it was changed to expect "pass", )"
         R"(so it may pass with its bug. Add "exam": true.)");
   }
   if (scenario->passes_without_defect && result.passed()) {

@@ -170,7 +170,8 @@ class IdleFinder {
     if (const auto chosen = choices_.strategy; chosen.has_value() &&
                                                RunsAreSlow(protocol_.vocabulary()) &&
                                                !PacedAdversary::Supports(*chosen))
-      Note("--strategy " + std::string(EnumName(*chosen)), "binaries run sprints in its place");
+      Note("--strategy " + std::string(DisplayName(*chosen)),
+           "binaries run short-swarm in its place");
     if (protocol_.knobs().empty() && !(choices_.knobs.empty() && choices_.no_knobs.empty())) {
       Note(choices_.knobs.empty() ? "--no-knobs" : "--knobs", name_ + " has no knobs");
     }

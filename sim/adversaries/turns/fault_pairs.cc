@@ -41,7 +41,7 @@ FaultPairs::FaultPairs(std::uint64_t seed, const SwarmShape& shape, const AnyWor
                        Duration span)
     : key_(SubKey(seed, "fault pairs")), shape_(shape), span_(span) {
   for (const PairRow& row : kPairRows) {
-    HasHit(row.kind, world);
+    TakeHits(row.kind, world);  // of earlier runs
     if (shape.faults.RateOf(row.kind) == 0U ||
         !internal::NamedDraws(key_).Of(row.kind).Flip("on", row.of_runs))
       continue;
@@ -73,7 +73,11 @@ void FaultPairs::Direct(CheckedRun& run, Counter count) {
   FaultState faults = world.faults();
   faults.ClearJumps();
   faults.node(first_->node.index()).*internal::RowOf(first_->kind).field.flag = begins;
-  begins ? count(first_->kind) : PlanFirst(world.now());
+  if (begins) {
+    count(first_->kind);
+  } else {
+    PlanFirst(world.now());
+  }
   run.Do(ChangeFaults{std::move(faults)});
 }
 
@@ -83,18 +87,18 @@ void FaultPairs::OnWindow(FaultState& faults) const {
 }
 
 // Whether the fault has hit a call since the previous step. The World itself blocks syncs.
-bool FaultPairs::HasHit(FaultKind kind, const AnyWorld& world) {
+bool FaultPairs::TakeHits(FaultKind kind, const AnyWorld& world) {
   if (kind == FaultKind::kHungDisk) return world.disk(world.latest_node()).syncing;
   const std::uint64_t hits = internal::CountHitsInSteps(internal::RowOf(kind).field.hit);
   return std::exchange(hits_[static_cast<std::size_t>(kind)], hits) != hits;
 }
 
 bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
-  constexpr int kMaxSeconds = 6;  // starts are expensive
+  constexpr int kMaxCrashes = 6;  // starts are expensive
   const NodeId node = world.latest_node();
   const std::int64_t timeout = shape_.timeout.microseconds();
   for (const PairRow& row : kPairRows) {
-    const bool has_hit = HasHit(row.kind, world);
+    const bool has_hit = TakeHits(row.kind, world);
     if (!IsOnLatestNode(row.kind, world)) {
       have_hit_.erase({row.kind, node});
       continue;
@@ -106,7 +110,7 @@ bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count)
           world.now() + Duration(draw.Flip("once", kMillion / 3 * 2)
                                      ? 0
                                      : draw.Logarithmic("length", timeout / 32 + 1, timeout));
-    if (second_.has_value() || seconds_ == kMaxSeconds ||
+    if (second_.has_value() || crashes_ == kMaxCrashes ||
         !MayInject(shape_, FaultKind::kRestart, node) || !draw.Flip("crash", row.of_crash))
       continue;
     second_ = {
@@ -127,7 +131,7 @@ bool FaultPairs::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count)
   crash = std::exchange(second_, std::nullopt)->crash;
   crash.step = world.StepsOf(node);
   crash.effect = static_cast<std::uint32_t>(world.nodes().turn().effects().size());
-  ++seconds_;
+  ++crashes_;
   count(FaultKind::kRestart);
   return true;
 }

@@ -46,7 +46,7 @@ class FaultPairs {
   };
 
   void PlanFirst(Time after);
-  bool HasHit(FaultKind kind, const AnyWorld& world);
+  bool TakeHits(FaultKind kind, const AnyWorld& world);
   bool IsSecondDue(const AnyWorld& world);
 
   std::uint64_t key_;
@@ -54,7 +54,7 @@ class FaultPairs {
   Duration span_;
   std::vector<std::pair<FaultKind, NodeId>> candidates_;  // for first faults
   std::uint64_t firsts_ = 0;
-  int seconds_ = 0;
+  int crashes_ = 0;
   std::optional<First> first_;
   std::optional<Second> second_;
   std::array<std::uint64_t, kFaultKindCount> hits_{};  // as of the latest step

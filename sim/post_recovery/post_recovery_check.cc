@@ -1,4 +1,4 @@
-#include "stampede/sim/engine/exam.h"
+#include "stampede/sim/post_recovery/post_recovery_check.h"
 
 #include <algorithm>
 #include <array>
@@ -12,19 +12,19 @@
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
-#include "stampede/sim/exam/lone_requests.h"
+#include "stampede/sim/post_recovery/lone_requests.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
 
-// The invariants of invariants/liveness.h, whose names the exam's violations have.
+// The invariants of invariants/liveness.h, whose names the post-recovery check's violations have.
 constexpr std::string_view kProgress = "progress";
 constexpr std::string_view kConvergence = "convergence";
 constexpr std::string_view kStability = "stability";
 
 std::string HowToDisable(std::string_view part) {
-  return "if the system is right to do so, disable " + std::string(part);
+  return "if the system is right to do so, disable " + std::string(DisplayNameOfCheck(part));
 }
 
 // How long it takes until each running clock has passed what any clock shows now. After that, a
@@ -54,7 +54,7 @@ std::optional<std::uint16_t> ChooseClient(const AnyWorld& world) {
 
 }  // namespace
 
-class Exam::Sitting {
+class PostRecoveryCheck::Sitting {
  public:
   // Returns false if there is nothing to examine.
   bool Begin(AnyWorld& world, AnyChecks& checks, const Agreement& agreement) {
@@ -312,18 +312,18 @@ class Exam::Sitting {
   std::uint64_t answers_ = 0;
 };
 
-Exam::Exam() = default;
-Exam::Exam(const Exam&) = default;
-Exam& Exam::operator=(const Exam&) = default;
-Exam::~Exam() = default;
+PostRecoveryCheck::PostRecoveryCheck() = default;
+PostRecoveryCheck::PostRecoveryCheck(const PostRecoveryCheck&) = default;
+PostRecoveryCheck& PostRecoveryCheck::operator=(const PostRecoveryCheck&) = default;
+PostRecoveryCheck::~PostRecoveryCheck() = default;
 
-void Exam::Start(const ExamOptions& options) {
+void PostRecoveryCheck::Start(const ExamOptions& options) {
   stage_ = options.timeouts > 0 ? Stage::kDue : Stage::kNone;
   sitting_.clear();
   was_demanded_ = false;
 }
 
-bool Exam::Begin(AnyWorld& world, AnyChecks& checks) {
+bool PostRecoveryCheck::Begin(AnyWorld& world, AnyChecks& checks) {
   stage_ = Stage::kNone;
   was_demanded_ = checks.Demands(kExamName) && checks.demands_liveness();
   if (checks.halted() || !was_demanded_) return false;
@@ -334,27 +334,28 @@ bool Exam::Begin(AnyWorld& world, AnyChecks& checks) {
   return true;
 }
 
-void Exam::BeforeChecks(const AnyWorld& world, AnyChecks& checks) const {
+void PostRecoveryCheck::BeforeChecks(const AnyWorld& world, AnyChecks& checks) const {
   sitting_.front().BeforeChecks(world, checks);
 }
 
-std::optional<Violation> Exam::GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
+std::optional<Violation> PostRecoveryCheck::GoOn(AnyWorld& world, AnyChecks& checks,
+                                                 bool is_quiet) {
   std::optional<Violation> violation = sitting_.front().GoOn(world, checks, is_quiet);
   if (sitting_.front().is_over()) stage_ = Stage::kNone;
   return violation;
 }
 
-std::optional<Violation> Exam::CheckSilence(AnyWorld& world) {
+std::optional<Violation> PostRecoveryCheck::CheckSilence(AnyWorld& world) {
   return is_under_way() ? sitting_.front().WatchRequests(world, /*is_quiet=*/true) : std::nullopt;
 }
 
-void Exam::AddGuaranteeUse(internal::GuaranteeUse& use) const {
+void PostRecoveryCheck::AddGuaranteeUse(internal::GuaranteeUse& use) const {
   if (sitting_.empty()) return;
   if (const auto& lone = sitting_.front().lone()) lone->AddGuaranteeUse(use);
 }
 
-void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
-                    internal::RunNotes& notes) const {
+void PostRecoveryCheck::AddNotes(const AnyWorld& world, const AnyChecks& checks,
+                                 internal::RunNotes& notes) const {
   if (!was_demanded_) return;
   notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
   if (world.connectivity().anything_lasts()) return;
@@ -379,7 +380,7 @@ void Exam::AddNotes(const AnyWorld& world, const AnyChecks& checks,
   }
 }
 
-void Exam::Count(internal::JudgedSink sink) const {
+void PostRecoveryCheck::Count(internal::JudgedSink sink) const {
   static const Sitting& none = *new Sitting();
   (sitting_.empty() ? none : sitting_.front()).Count(sink);
 }

@@ -1,4 +1,4 @@
-#include "stampede/sim/exam/lone_requests.h"
+#include "stampede/sim/post_recovery/lone_requests.h"
 
 #include <utility>
 

@@ -1,11 +1,12 @@
-// Watches the requests of the exam's client, each of which is alone in a quiet cluster.
+// Watches the requests of the post-recovery check's client, each of which is alone in a quiet
+// cluster.
 //
 // A client retries, and moves on to another node. That hides a node that replies only when later
 // requests fill its batch, and one that never replies. Correct systems may do both, so by default a
 // request that times out is only noted. If the system guarantees a reply, the client's timers are
 // held until it comes, and a long silence is a violation.
-#ifndef STAMPEDE_SIM_EXAM_LONE_REQUESTS_H_
-#define STAMPEDE_SIM_EXAM_LONE_REQUESTS_H_
+#ifndef STAMPEDE_SIM_POST_RECOVERY_LONE_REQUESTS_H_
+#define STAMPEDE_SIM_POST_RECOVERY_LONE_REQUESTS_H_
 
 #include <cstdint>
 #include <optional>
@@ -63,4 +64,4 @@ class LoneRequests {
 }  // namespace internal
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_EXAM_LONE_REQUESTS_H_
+#endif  // STAMPEDE_SIM_POST_RECOVERY_LONE_REQUESTS_H_

@@ -1,12 +1,13 @@
-// The exam: what a run must show after it has first recovered. docs/liveness.md describes it.
+// The post-recovery check: what a run must show after it has first recovered. docs/liveness.md
+// describes it.
 //
 //   1. The cluster idles. Its terms must rest, and replicas that agree must go on agreeing.
 //   2. One client asks for each type of operation on each key, until it has all answers. Each of
 //   its
-//      requests is alone in a quiet cluster (sim/exam/lone_requests.h).
+//      requests is alone in a quiet cluster (sim/post_recovery/lone_requests.h).
 //   3. The cluster recovers once more.
-#ifndef STAMPEDE_SIM_ENGINE_EXAM_H_
-#define STAMPEDE_SIM_ENGINE_EXAM_H_
+#ifndef STAMPEDE_SIM_POST_RECOVERY_POST_RECOVERY_CHECK_H_
+#define STAMPEDE_SIM_POST_RECOVERY_POST_RECOVERY_CHECK_H_
 
 #include <cstdint>
 #include <optional>
@@ -23,12 +24,12 @@ namespace stampede {
 class AnyChecks;
 class AnyWorld;
 
-class Exam {
+class PostRecoveryCheck {
  public:
-  Exam();
-  Exam(const Exam&);
-  Exam& operator=(const Exam&);
-  ~Exam();
+  PostRecoveryCheck();
+  PostRecoveryCheck(const PostRecoveryCheck&);
+  PostRecoveryCheck& operator=(const PostRecoveryCheck&);
+  ~PostRecoveryCheck();
 
   void Start(const ExamOptions& options);
   bool is_due() const { return stage_ == Stage::kDue; }
@@ -61,4 +62,4 @@ class Exam {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_ENGINE_EXAM_H_
+#endif  // STAMPEDE_SIM_POST_RECOVERY_POST_RECOVERY_CHECK_H_
