@@ -35,7 +35,7 @@
 #include <cstdint>
 
 #include "stampede/core/cluster.h"
-#include "stampede/core/internal/protocol_access.h"
+#include "stampede/core/internal/protocol_members.h"
 
 namespace stampede {
 
