@@ -144,7 +144,7 @@ ifeq ($(filter asan tsan,$(PRESET)),)
 test-all: test-package
 endif
 ifeq ($(PRESET),asan)
-NODE_TESTS ?= $(patsubst %,tests/nodes/test_%.py,regressions server_faults kernel_faults)
+NODE_TESTS ?= $(patsubst %,tests/nodes/%.py,commands/test_regressions binaries/test_server_faults kernel/test_kernel_faults)
 test-all: test-nodes
 endif
 ifeq ($(PRESET),release)

@@ -1,5 +1,5 @@
 // What default hunts of a pure protocol find only since they judge refusals, terms on disks, and
-// fields that outlast a rollback. tests/nodes/test_exam.py has the cases for all ways in.
+// fields that outlast a rollback. tests/nodes/external/test_exam.py has the cases for all ways in.
 #include <cstdint>
 #include <map>
 #include <string>

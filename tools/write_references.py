@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """write_references.py STAMPEDE [FOLDER]: writes flags.md and faults.md from what STAMPEDE prints.
 
-FOLDER is docs/ by default. tests/nodes/test_references.py fails if the pages there are out of date.
+FOLDER is docs/ by default. tests/nodes/commands/test_references.py fails if the pages there are
+out of date.
 """
 
 import re

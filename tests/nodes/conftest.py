@@ -96,7 +96,8 @@ def violates(*invariants):
 
 
 def python(script, *words):
-    return shlex.join([sys.executable, str(HERE / script), *words])
+    """The command of a script in python/, or of one with an absolute path."""
+    return shlex.join([sys.executable, str(HERE / "python" / script), *words])
 
 
 def failures(folder, source, scenarios, *options):
@@ -175,7 +176,7 @@ def go_nodes(tmp_path_factory):
 
 @pytest.fixture(params=["python", "go"])
 def either(request):
-    """Gives the command of a script in this folder, or of its twin in go/."""
+    """Gives the command of a script in python/, or of its twin in go/."""
     if request.param == "python":
         return lambda name, *words: python(f"{name}.py", *words)
     return lambda *words: shlex.join([request.getfixturevalue("go_nodes"), *words])

@@ -6,7 +6,7 @@ include(${CMAKE_CURRENT_LIST_DIR}/common.cmake)
 run(${CMAKE_CTEST_COMMAND} --test-dir ${projects}/build/examples/${EXAMPLE} --no-tests=error --verbose)
 set(tests_output "${output}")
 
-# The adapters and fault types that `stampede` itself lacks: see tests/nodes/test_round_trips.py.
+# The adapters and fault types that `stampede` itself lacks: see tests/nodes/commands/test_round_trips.py.
 set(round_trip_hosted hosted_log --defect=sends-early)
 set(round_trip_asio asio --defect=one-read-one-frame)
 set(round_trip_object-store lsm --defect=no-fence)

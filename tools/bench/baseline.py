@@ -40,7 +40,7 @@ class Subject:
     seed: int
 
     def command(self, bugs: str, edit: str) -> str:
-        node = f"{sys.executable} -B {HERE.parent.parent / 'tests/nodes/jobs.py'}"
+        node = f"{sys.executable} -B {HERE.parent.parent / 'tests/nodes/python/jobs.py'}"
         words = [str(self.build / "cli/stampede"), "--node", node]
         if self.name == "election":
             words = [str(self.build / f"bench/election{'_renumbered' if edit == 'type' else ''}")]

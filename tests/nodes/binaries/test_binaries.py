@@ -1,4 +1,4 @@
-"""Programs that run as they are, with --cluster. binaries/ has those that are ours."""
+"""Programs that run as they are, with --cluster. This folder has those that are ours."""
 
 import json
 import os

@@ -203,7 +203,7 @@ def git(folder, *words):
 
 
 def test_git_bisect_finds_the_commit_with_the_bug(found, tmp_path):
-    source = (HERE / "jobs.py").read_text()
+    source = (HERE / "python/jobs.py").read_text()
     buggy = source.replace('os.environ.get("BUG", "")', '"twice"')
     git(tmp_path, "init", "-q")
     versions = [source, source + "#\n", "does not build(", source + "##\n", buggy, buggy + "#\n"]

@@ -16,7 +16,7 @@ from test_suites import ALONE, PREPARE
 
 from conftest import HERE, stampede
 
-PROBES = HERE / "binaries/fault_probes.py"
+PROBES = HERE / "kernel/fault_probes.py"
 
 
 def on_linux(*words, command=(sys.executable,), cwd=None):

@@ -1,6 +1,6 @@
 """Servers as Debian and conda-forge ship them, with their usual settings for storage.
 
-Each serves its own client library through a restart. servers/ has their cluster files. The night
+Each serves its own client library through a restart. ../servers/ has their cluster files. The night
 runs all; test_kernel.py has a short twin for each thing that they need.
 """
 

@@ -1,4 +1,4 @@
-"""Programs that were written for Maelstrom, with --maelstrom. maelstrom/node.py is ours."""
+"""Programs that were written for Maelstrom, with --maelstrom. node.py is ours."""
 
 import json
 import re

@@ -19,7 +19,7 @@ SUITES = [
     "python/test_asyncio.test_events",
     *(f"go/{name}" for name in ("os", "os/signal", "net", "sync", "time")),
 ]
-DRIVER = HERE / "suites/driver.py"
+DRIVER = HERE / "kernel/suites/driver.py"
 # A user other than root, who has only loopback, and no IPv6.
 ALONE = ["unshare", "-Un", "--map-user=1000", "--map-group=1000", "--keep-caps", "sh", "-c"]
 PREPARE = """ip link set lo up && ip -6 address flush dev lo &&
@@ -70,7 +70,7 @@ def passed_as_node(plan, paths, tests, folder):
 
 
 def reason_of(suite, test):
-    for line in (HERE / "suites/differences.txt").read_text().splitlines():
+    for line in (HERE / "kernel/suites/differences.txt").read_text().splitlines():
         of_suite, pattern, reason = line.split(maxsplit=2)
         if of_suite == suite and fnmatch.fnmatch(test, pattern):
             return reason

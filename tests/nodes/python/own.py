@@ -1,4 +1,4 @@
-"""A bank with own operations: own.py [QUIRK]. go/own.go is the same in Go."""
+"""A bank with own operations: own.py [QUIRK]. ../go/own.go is the same in Go."""
 
 import os
 import random

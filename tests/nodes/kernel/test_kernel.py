@@ -34,7 +34,7 @@ def compiled(folder, body, before=""):
 
 @pytest.mark.parametrize("probe", DRAWN + FIXED)
 def test_a_probe_prints_what_it_does_on_linux(tmp_path, probe):
-    shutil.copy(HERE / "binaries/probes.py", tmp_path)
+    shutil.copy(HERE / "kernel/probes.py", tmp_path)
     words = ["probes.py", probe, str(count(25, 300) if probe in DRAWN else 1)]
     real = subprocess.check_output(["/usr/bin/python3", *words], cwd=tmp_path, text=True)
     option = cluster(tmp_path, f"python3 /project/{' '.join(words)}; exec sleep 1000")
