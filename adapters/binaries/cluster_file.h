@@ -1,5 +1,5 @@
-// The cluster file: which programs run on which nodes, and what they promise. docs/binaries.md
-// describes each key.
+// The cluster file: which programs run on which nodes, and what they promise.
+// docs/binaries-reference.md describes each key.
 #ifndef STAMPEDE_BINARIES_CLUSTER_FILE_H_
 #define STAMPEDE_BINARIES_CLUSTER_FILE_H_
 

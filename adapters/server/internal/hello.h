@@ -1,6 +1,6 @@
 // What processes say on a connection. Each sends frames (core/wire/frame.h): first kWireMagic and a
 // Hello, then a Greeting, an Admission, and messages. An empty frame says that its sender is alive.
-// docs/binary-formats.md has the rest.
+// adapters/server/README.md has the rest.
 #ifndef STAMPEDE_NODE_INTERNAL_HELLO_H_
 #define STAMPEDE_NODE_INTERNAL_HELLO_H_
 

@@ -1,6 +1,6 @@
 // The log of a process: DIR/log. After kLogMagic come frames (core/wire/frame.h). The first holds a
 // salt and the whole state. Each further one is checked with that salt, and holds its number and
-// the changes of one sync. Zeros may follow. docs/binary-formats.md has the rest.
+// the changes of one sync. Zeros may follow. adapters/server/README.md has the rest.
 //
 // A frame is written only when the one before it is durable. So a crash can tear only the last, and
 // a damaged frame before a whole one is damage of data that was synced. A clean stop appends a

@@ -1,4 +1,4 @@
-"""How a cluster of binaries starts, and how runs share that start: docs/binaries.md."""
+"""How a cluster of binaries starts, and how runs share that start: docs/binaries-reference.md."""
 
 import json
 import re

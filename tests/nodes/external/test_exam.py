@@ -99,6 +99,8 @@ def test_a_correct_system_passes(words, options):
         (["cell", "first-wins"], "exam-writes", THREE),
         (["idle", "differs"], "exam-rest", CALM),
         (["idle", "flaps"], "exam", CALM),
+        (["idle", "differs"], "post-recovery-idle", CALM),
+        (["idle", "flaps"], "post-recovery", CALM),
         (["mutex", "never-expires"], "exam-answers", ALONE),
     ],
 )

@@ -109,7 +109,7 @@ def test_what_never_succeeds_does_not_pass(workload: str, bug: str, check: str) 
 
 def test_the_exam_finds_an_operation_that_is_always_aborted() -> None:
     code, said = hunt(node("txn-rw-register", "aborts-mixed"), "--no-shrink", runs=3)
-    assert code == 1 and "the exam found this" in said, said
+    assert code == 1 and "the post-recovery check found this" in said, said
 
 
 def test_a_store_may_have_a_node_that_serves_nobody() -> None:
