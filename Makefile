@@ -393,7 +393,7 @@ clang clang-debug:
 
 format:
 	@tools/install-dependencies.sh develop
-	clang-format -i $(SOURCES)
+	@clang-format -i $(SOURCES)
 format-check:
 	@tools/install-dependencies.sh develop
 	@clang-format --dry-run --Werror $(SOURCES)
