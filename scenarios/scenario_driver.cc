@@ -201,7 +201,8 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
 bool ScenarioDriver::BeginsExam(RunControl& run) {
   if (!has_exam_ || std::exchange(has_tried_exam_, true)) return false;
   if (run.Do(BeginExam{})) return true;
-  if (scenario_->exam.has_value()) {
+  // The settings of a run on a slow network have no such check, by design.
+  if (scenario_->exam.has_value() && run.settings().exam.timeouts > 0) {
     result_.remarks.emplace_back(
         "The post-recovery check did not run: progress is not guaranteed "
         "under these faults, or there is nothing to request or observe.");

@@ -353,6 +353,15 @@ TEST(Verdicts, ATimerWhoseDeadlineHasPassedFiresAtOnce) {
   EXPECT_THAT(HuntFlawed("--defect past-deadline --no-shrink"), Ends(1, "VIOLATION livelock"));
 }
 
+TEST(Verdicts, TimersThatAScenarioFiresEarlyAreNoLivelock) {
+  EXPECT_THAT(RunText(R"({"protocol": "raft", "expect": "pass", "timers": "manual",
+                          "network": {"delivery": "manual"},
+                          "steps": [{"fire": "election r1", "repeat": 1000},
+                                    {"fire": "election r2", "repeat": 1000}]})",
+                      Shipped()),
+              Ends(0, "all as expected"));
+}
+
 TEST(Verdicts, NoMessageOvertakesTheBootOfItsReceiver) {
   EXPECT_THAT(Stampede("hunt raft --seed 1 --runs 100 --latency 0us..1ms"),
               Ends(0, "Nothing found"));

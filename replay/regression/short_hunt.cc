@@ -109,6 +109,12 @@ absl::StatusOr<ShortHunt> ShortHunt::Open(const ProtocolDriver& protocol,
   ShortHunt hunt;
   hunt.saved_ = &saved;
   hunt.cluster_ = SpecOfScenario(protocol, saved).value();
+  // A hunt draws a network that is slower than the timeouts only if the latency is not fixed.
+  if (const SwarmShape shape = protocol.ShapeOf(hunt.cluster_);
+      shape.budget.adaptive_timeouts && saved.latency_max >= shape.timeout) {
+    choices.profile.latency.reset();
+    std::erase(choices.profile.faults.off, FaultKind::kLastingSlowNode);
+  }
   if (const auto all = AllOperationTypes(protocol, hunt.cluster_); all.size() > 1) {
     const auto used = OperationTypesOf(saved, all);
     if (used.empty()) hunt.cluster_.clients = 0;

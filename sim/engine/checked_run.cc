@@ -15,6 +15,16 @@
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
+namespace {
+
+// Whether the node has a timer of this kind, and none is due yet.
+bool IsEarly(const FireTimer& fire, const AnyWorld& world) {
+  if (!world.slots().Exists(fire.node)) return false;
+  const auto set = world.timers().AllSet(world.slots().SlotOf(fire.node), fire.timer);
+  return !set.empty() && world.timers().at(set.front()).deadline > world.now();
+}
+
+}  // namespace
 
 void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::uint64_t seed) {
   outcome_ = RunOutcome();
@@ -189,6 +199,9 @@ void CheckedRun::Wait(Time end) {
 bool CheckedRun::Do(const Command& command) {
   if (std::holds_alternative<BeginExam>(command)) return BeginItsExam();
   if (!std::holds_alternative<HealAll>(command)) checks_->Disturb(world_->now());
+  // An exact schedule fires timers early in place of letting time pass, which is no livelock.
+  if (const auto* fire = std::get_if<FireTimer>(&command); fire && IsEarly(*fire, *world_))
+    latest_step_ = world_->steps();
   const bool did = world_->Do(command, [this] { Check(); });
   driver_.AfterStep();
   return did;
@@ -315,7 +328,8 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
   if (const Duration latency = world_->settings().network.latency_min;
       latency > world_->nodes().Timeout()) {
     lines.push_back("each message takes at least " + ShowDuration(latency) +
-                    ", so timeouts must grow beyond " + ShowDuration(world_->nodes().Timeout()));
+                    ", so timeouts must grow from " + ShowDuration(world_->nodes().Timeout()) +
+                    " until they outlast a round trip");
   }
   if (post_recovery_.is_under_way()) {
     lines.push_back(
