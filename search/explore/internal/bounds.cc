@@ -12,8 +12,8 @@
 namespace stampede::internal {
 namespace {
 
-// What a search misses of this kind of fault; "" if it misses nothing. A new kind does not compile
-// until it is listed here.
+// What a search misses of this kind of fault; "" if it misses nothing. For a kind that is not
+// listed here, its row in the fault table decides.
 std::string MissedOf(FaultKind kind, const ExploreOptions& options, const ProtocolDriver& protocol,
                      const FaultBudget& promised) {
   const ExploreBudget& budget = options.budget;
