@@ -39,12 +39,13 @@ class SharedMap {
   }
   // The value of `key`, or Value().
   Value Get(const Key& key) const {
-    static_assert(internal::HasDefault<Value>,
+    constexpr bool kHasDefault = internal::HasDefault<Value>;  // a concept adds many notes
+    static_assert(kHasDefault,
                   "Get needs Value(). A std::variant has no default if its first type has member "
                   "initializers and is nested in the same struct. Use Find, or define the types "
                   "outside of the protocol's struct");
     if (const Value* value = Find(key)) return *value;
-    if constexpr (internal::HasDefault<Value>) return Value();
+    if constexpr (kHasDefault) return Value();
   }
 
   // There is no operator[]: the digest must follow every change.
