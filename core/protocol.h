@@ -33,6 +33,8 @@
 //   log.h        a replicated log
 //   layouts.h    several roles and groups
 //   byzantine.h  replicas that lie
+//
+// Invariants are separate classes: see invariants/invariant.h.
 #ifndef STAMPEDE_CORE_PROTOCOL_H_
 #define STAMPEDE_CORE_PROTOCOL_H_
 

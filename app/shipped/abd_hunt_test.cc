@@ -65,7 +65,7 @@ TEST_P(AbdDefectTest, IsCaughtByLinearizability) {
     const Violation& violation = *result.findings[0].outcome.violation;
     EXPECT_EQ(violation.invariant, GetParam().invariant);
     // It says which answers contradict each other.
-    EXPECT_GE(violation.details.size(), 3u) << violation.details.back();
+    EXPECT_GE(violation.details.size(), 3u) << testing::PrintToString(violation.details);
   }
 }
 

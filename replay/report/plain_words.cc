@@ -207,7 +207,7 @@ std::string InPlainWords(const TimedFault& fault) {
       Overloaded{
           []<class F>(const F& one) {
             constexpr const char* kText = internal::RowOf(internal::kKindOfFault<F>).field.active;
-            static_assert(kText != nullptr);
+            static_assert(kText != nullptr, "A fault with an amount needs its own case below");
             return absl::StrReplaceAll(kText, {{"$0", Show(one.nodes)},
                                                {"$1", Owners("disk", "disks", one.nodes)},
                                                {"$2", one.nodes.size() == 1 ? "is" : "are"}});

@@ -30,7 +30,8 @@ std::string WhatFaultMissed(const TimedFault& timed, std::size_t i) {
   return Visit(
       Overloaded{
           [&]<class F>(const F& one) {
-            static_assert(RowOf(kKindOfFault<F>).field.missed != nullptr);
+            static_assert(RowOf(kKindOfFault<F>).field.missed != nullptr,
+                          "A fault with an amount needs its own case below");
             return of(RowOf(timed).field.missed, one);
           },
           [](const fault::Partition&) { return std::string("lost no message"); },

@@ -4,10 +4,14 @@
 #include <tuple>
 #include <utility>
 
+#include "stampede/core/internal/slips.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {
+
+static_assert(!internal::HasUnlistedMember<NodeFaults>(),
+              "Add the new member of NodeFaults to its STAMPEDE_FIELDS, or the fault is ignored");
 
 namespace {
 
