@@ -12,5 +12,6 @@ foreach(language python go)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${language} ${PROJECT_BINARY_DIR}/share/stampede/${language}
        SYMBOLIC)
 endforeach()
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/adapters/hosted/library/rust ${PROJECT_BINARY_DIR}/share/stampede/rust SYMBOLIC)
 
 stampede_test(external_test LONG SOURCES external_test.cc DEPENDS stampede_external)

@@ -158,11 +158,14 @@ void SayHowToHuntNode(const NewProject& project, const Program& program) {
                "steps.\n";
 }
 
-// Go finds a module only by its path or on a server. With a copy, the project works on any machine.
-absl::Status CopyGoModule(const std::filesystem::path& package, const std::filesystem::path& copy) {
+// Go and Cargo find a package only by its path or on a server. With a copy, the project works on
+// any machine.
+absl::Status CopyPackage(const std::filesystem::path& package, const std::filesystem::path& copy) {
   for (const auto& entry : std::filesystem::recursive_directory_iterator(package)) {
     const std::string path = entry.path().lexically_relative(package);
-    if (path != "go.mod" && (!path.ends_with(".go") || path.ends_with("_test.go"))) continue;
+    const bool is_source = (path.ends_with(".go") && !path.ends_with("_test.go")) ||
+                           (path.ends_with(".rs") && !path.starts_with("target/"));
+    if (!is_source && path != "go.mod" && path != "Cargo.toml") continue;
     const auto text = ReadFile(entry.path());
     if (!text.ok()) return text.status();
     if (auto status = WriteFile(copy / path, *text); !status.ok()) return status;
@@ -187,8 +190,9 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
   }
   const auto project = WriteNewProject(".", options.name, kind);
   if (!project.ok()) return RefuseInput(project.status());
-  if (is_go) {
-    const absl::Status copied = CopyGoModule(package, project->folder + "/third_party/stampede");
+  if (is_go || kind == "library-rust") {
+    const absl::Status copied =
+        CopyPackage(is_go ? package : crate, project->folder + "/third_party/stampede");
     if (!copied.ok()) return RefuseInput(copied);
   }
   if (project->kind.name == "binary") {
@@ -284,13 +288,10 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   if (auto status = CheckIsFree(project.folder); !status.ok()) return status;
 
   const std::string guard = absl::AsciiStrToUpper(names->program);
-  const std::string crate =
-      Replaced(internal::PackageFolder("rust"), {{"\\", "\\\\"}, {"\"", "\\\""}});
   const auto fill = [&](std::string_view text) {
     return Replaced(text, {{"ProtocolName", names->type},
                            {"protocol_name", names->program},
                            {"PROTOCOL_NAME", guard},
-                           {"stampede-crate-folder", crate},
                            {"project-packages", {kind->packages.data(), kind->packages.size()}},
                            {"planted-defect", {kind->defect.data(), kind->defect.size()}}});
   };

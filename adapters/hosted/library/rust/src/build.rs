@@ -36,6 +36,7 @@ impl Config {
     fn try_compile(&self) -> Result<(), String> {
         println!("cargo:rerun-if-changed=build.rs");
         println!("cargo:rerun-if-env-changed=CXX");
+        println!("cargo:rerun-if-env-changed=PKG_CONFIG_PATH");
         let (target, host) = (variable("TARGET")?, variable("HOST")?);
         if target != host {
             return Err(format!("it was installed for {host}, not for {target}"));
@@ -130,15 +131,25 @@ fn run(command: &mut Command) -> Result<String, String> {
     }
 }
 
-/// This crate is in PREFIX/share/stampede/rust, and uses the Stampede of that prefix.
-fn pkg_config(question: &str) -> Result<Vec<String>, String> {
-    let prefix = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+/// The `stampede.pc` in PKG_CONFIG_PATH, or else that of a prefix whose `bin` is in PATH.
+fn installed_package() -> Result<PathBuf, String> {
+    let folders = |name| env::split_paths(&env::var_os(name).unwrap_or_default()).collect();
+    let (mut candidates, programs): (Vec<_>, Vec<_>) =
+        (folders("PKG_CONFIG_PATH"), folders("PATH"));
     let debian = format!("lib/{}-linux-gnu", env::consts::ARCH);
-    let files = ["lib", "lib64", &debian].map(|lib| prefix.join(lib).join("pkgconfig/stampede.pc"));
-    let file = files.iter().find(|file| file.exists());
-    let file =
-        file.ok_or("its libraries are not installed beside this crate: run `make install`")?;
-    let text = run(Command::new("pkg-config").arg(question).arg(file))?;
+    for prefix in programs.iter().filter_map(|bin| bin.parent()) {
+        candidates.extend(["lib", "lib64", &debian].map(|lib| prefix.join(lib).join("pkgconfig")));
+    }
+    let mut files = candidates.iter().map(|folder| folder.join("stampede.pc"));
+    files.find(|file| file.exists()).ok_or_else(|| {
+        "its libraries were not found: run `make install`, and put PREFIX/bin in PATH".into()
+    })
+}
+
+fn pkg_config(question: &str) -> Result<Vec<String>, String> {
+    let text = run(Command::new("pkg-config")
+        .arg(question)
+        .arg(installed_package()?))?;
     // A space in a path has a backslash before it.
     let text = text.replace("\\ ", "\0");
     Ok(text
