@@ -1,6 +1,7 @@
 #include "stampede/replay/scenario_recorder.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -141,6 +142,19 @@ void ScenarioRecorder::OnCommand(const Command& command, Time now) {
 // Records that `faults` hold from `at` on.
 void ScenarioRecorder::NoteFaults(Time at, const FaultState& faults, std::uint64_t behind) {
   FaultSpans::Change change = holding_.Set(at, faults);
+  // A scenario changes a clock one step at a time, and a jump of a drifting clock rounds its
+  // timers. If a clock jumps and changes its rate at once, only this order repeats the run to the
+  // microsecond: the old drift ends, the clock jumps, the new drift begins.
+  const auto ends_at_jump = [&](const FaultSpans::Span& span) {
+    const auto* drift = std::get_if<fault::ClockDrift>(&span.fault);
+    return drift != nullptr && std::ranges::any_of(drift->nodes, [&](NodeId node) {
+             return faults.node(faults.slots().SlotOf(node)).clock_jump != Duration();
+           });
+  };
+  std::vector<FaultSpans::Span> before_jumps;
+  std::ranges::copy_if(change.ended, std::back_inserter(before_jumps), ends_at_jump);
+  std::erase_if(change.ended, ends_at_jump);
+  EndFaults(before_jumps, at, behind, /*by_step=*/true);
   for (TimedFault& fault : change.instants) {
     AddBehind(at, behind, scenario::Inject{std::move(fault), std::nullopt, false});
   }
@@ -162,7 +176,7 @@ const ScenarioRecorder::BegunBehind* ScenarioRecorder::BehindOf(
 // Records faults that ended at `at`; nullopt means at healing or at the end of the run. Faults of
 // the same kind and amount that began together become one step.
 void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std::optional<Time> at,
-                                 std::uint64_t behind) {
+                                 std::uint64_t behind, bool by_step) {
   struct Began {
     Time since;
     std::uint64_t input = 0;
@@ -194,9 +208,9 @@ void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std
         Add(*at, scenario::AfterInput{behind, {}}, scenario::Heal{cut->links});
       } else if (at.has_value() && behind != 0 && pause != nullptr) {
         Add(*at, scenario::AfterInput{behind, {}}, scenario::Resume{pause->nodes});
-      } else if (at.has_value() && behind != 0) {
+      } else if (at.has_value() && (behind != 0 || by_step)) {
         name = "fault " + std::to_string(++named_faults_);
-        Add(*at, scenario::AfterInput{behind, {}}, scenario::EndRule{name});
+        AddBehind(*at, behind, scenario::EndRule{name});
       } else if (at.has_value()) {
         span = *at - began.since;
       }

@@ -81,8 +81,9 @@ class ScenarioRecorder final : public RunObserver {
   }
   // `behind` is the input of the step after which the faults change; 0 at the start of a window.
   void NoteFaults(Time at, const FaultState& faults, std::uint64_t behind);
+  // `by_step`: a step of their own ends them, which comes before later steps of that time.
   void EndFaults(const std::vector<FaultSpans::Span>& ended, std::optional<Time> at,
-                 std::uint64_t behind);
+                 std::uint64_t behind, bool by_step = false);
   const BegunBehind* BehindOf(const FaultSpans::Span& span) const;
 
   const RunSpec spec_;

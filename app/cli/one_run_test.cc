@@ -38,6 +38,17 @@ Json LastJsonOf(const Result& result) {
   return *ParseJson(result.out.substr(result.out.rfind('\n', result.out.size() - 2) + 1));
 }
 
+TEST(RecordedRun, IsTheSameIfClocksJumpAsTheirRatesChange) {
+  const std::string file = NewFolder() + "/run.json";
+  for (int seed = 1; seed <= 20; ++seed) {
+    const Result run = Stampede("replay " + std::to_string(seed) + " --scenario " + file +
+                                " --strategy swarm --fault-rate clock-drift=0.9,clock-jump=0.05");
+    const Result again =
+        Stampede("replay " + file + " --until " + MatchIn(run.out, "No violation in ([0-9]+)"));
+    EXPECT_EQ(MatchIn(again.out, "Fingerprint(.*)"), MatchIn(run.out, "Fingerprint(.*)")) << seed;
+  }
+}
+
 class OneRun : public testing::TestWithParam<const char*> {};
 
 TEST_P(OneRun, IsWhatThePrintedCommandsShowAndSave) {
