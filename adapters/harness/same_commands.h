@@ -20,8 +20,8 @@ namespace stampede::harness {
 template <class P>
 class SameCommands {
  public:
-  static constexpr InvariantInfo kInfo = {"same-commands",
-                                          "nodes execute the same command at each log index"};
+  static constexpr InvariantInfo kInfo = {
+      "same-commands", "no two nodes execute different commands at one log index"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
 
