@@ -517,7 +517,8 @@ def test_the_finding_of_a_new_binary_project(tmp_path):
 def test_an_old_finding_that_lost_its_exam_gets_a_warning():
     old = {"why": "Shrunk from 1", "protocol": "vsr", "steps": [{"settle": True}], "expect": "pass"}
     assert "lost its post-recovery check" in stampede("run", "-", stdin=json.dumps(old))[1]
-    assert "lost its post-recovery check" not in stampede("run", "-", stdin=json.dumps(old | {"exam": True}))[1]
+    mended = json.dumps(old | {"exam": True})
+    assert "lost its post-recovery check" not in stampede("run", "-", stdin=mended)[1]
 
 
 def test_a_drop_of_every_message_ends_after_its_span():
