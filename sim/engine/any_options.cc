@@ -64,12 +64,13 @@ std::optional<Duration> BoundOnSlowNetwork(const AnyOptions& options, Duration l
 
 std::vector<std::uint16_t> ByzantineSizes(const AnyOptions& options) {
   constexpr std::uint16_t kMinSize = 4;
+  constexpr std::uint16_t kMaxUsualSize = 7;
   constexpr std::uint16_t kMaxSize = 11;  // 5f + 1, as in fast protocols
   std::vector<std::uint16_t> sizes;
   if (!options.facts().supports_byzantine) return sizes;
   const std::unique_ptr<AnyOptions> sized = options.Clone();
   int fewest = 0;
-  for (std::uint16_t size = kMinSize; size <= (sizes.empty() ? 7 : kMaxSize); ++size) {
+  for (std::uint16_t size = kMinSize; size <= (sizes.empty() ? kMaxUsualSize : kMaxSize); ++size) {
     sized->SetShape({size, options.facts().has_clients});
     const int tolerated = sized->ValidateCluster().ok() ? sized->Budget().byzantine : 0;
     if (tolerated == 0) continue;
