@@ -9,7 +9,8 @@ set(tests_output "${output}")
 # The adapters and fault types that `stampede` itself lacks: see tests/nodes/commands/test_round_trips.py.
 set(round_trip_hosted hosted_log --defect=sends-early)
 set(round_trip_asio asio --defect=one-read-one-frame)
-set(round_trip_object-store lsm --defect=no-fence)
+# Its CanProgress needs every link, so hunts cannot leave one of these faults in place.
+set(round_trip_object-store lsm --defect=no-fence --no-faults=lasting-pause,lasting-isolation,lasting-one-way-isolation,lasting-cuts)
 set(round_trip_pbft pbft --defect=votes-twice)
 set(round_trip_upgrade upgrade --defect=sends-only-text)
 if(DEFINED round_trip_${EXAMPLE})
