@@ -6,3 +6,7 @@ stampede_library(raft PIC
     replica_step.cc replication.cc snapshots.cc
   DEPENDS
     stampede::core stampede::kv absl::inlined_vector)
+
+stampede_test(raft_test
+  SOURCES group_test.cc log_test.cc
+  DEPENDS stampede::raft)
