@@ -16,11 +16,12 @@
 
 namespace stampede {
 
-// The liveness requirements of a run after healing.
+// What a run demands of the protocol, mostly after healing.
 struct LivenessDemand {
   Duration bound;  // time allowed for recovery
   // Every client must be answered, even if the protocol promises no progress.
   bool progress = false;
+  Guarantees guarantees = {};  // that are checked although the protocol may not declare them
 };
 
 // The parts of the post-recovery check (sim/post_recovery/post_recovery_check.h). They are disabled

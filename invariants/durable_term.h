@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/progress.h"
 #include "stampede/invariants/durable_max.h"
 #include "stampede/invariants/invariant.h"
 
@@ -38,6 +39,9 @@ class DurableTerm {
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "restarts";
 
+  void SetDemand(const LivenessDemand& demand) {
+    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+  }
   void Start(const Cluster<P>& cluster) {
     if constexpr (kDeclares) {
       on_ = P::KeepsTerm(cluster);
@@ -95,8 +99,8 @@ class DurableTerm {
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
     using enum Guarantee;
     if (!on_) return;
-    if (checks_steps_ || Declares(kMonotonicTerms)) use.Applies(kMonotonicTerms, kGuaranteesOf<P>);
-    if (!votes_.empty()) use.Applies(kStableVotes, kGuaranteesOf<P>);
+    if (checks_steps_ || Declares(kMonotonicTerms)) use.Applies(kMonotonicTerms, guarantees_);
+    if (!votes_.empty()) use.Applies(kStableVotes, guarantees_);
     if (has_epochs_ && !Declares(kTermsSpanEpochs) && !Declares(kTermsRestartWithEpochs)) {
       use.off.Add(kTermsSpanEpochs);
       use.off.Add(kTermsRestartWithEpochs);
@@ -111,7 +115,7 @@ class DurableTerm {
   using Vote = std::pair<Term, std::optional<NodeId>>;
   using Votes = DurableMax<Vote, /*kCountsSyncs=*/!kDeclares>;
 
-  static bool Declares(Guarantee guarantee) { return kGuaranteesOf<P>.Has(guarantee); }
+  bool Declares(Guarantee guarantee) const { return guarantees_.Has(guarantee); }
   bool ChecksSteps() const { return checks_steps_ && Declares(Guarantee::kMonotonicTerms); }
   void NoteLeader(NodeId id, const ReplicaSummary& summary) {
     if (summary.leading) led_.insert({summary.term, id});
@@ -189,7 +193,7 @@ class DurableTerm {
       return seen.summary();
     }
   }
-  static Term TermOf(const Observation<P>& seen) {
+  Term TermOf(const Observation<P>& seen) const {
     return {Declares(Guarantee::kTermsSpanEpochs) ? 0 : SummaryOf(seen).epoch,
             SummaryOf(seen).term};
   }
@@ -199,6 +203,7 @@ class DurableTerm {
            (term.first == 0 ? "" : " of epoch " + std::to_string(term.first));
   }
 
+  Guarantees guarantees_ = kGuaranteesOf<P>;
   bool on_ = false;
   bool checks_steps_ = true;
   bool has_epochs_ = false;
@@ -209,7 +214,7 @@ class DurableTerm {
 
  public:
   STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, named_, votes_, cleared_, led_)
-  STAMPEDE_LEFT_OUT(has_epochs_)
+  STAMPEDE_LEFT_OUT(guarantees_, has_epochs_)
 };
 
 }  // namespace stampede

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/progress.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {
@@ -23,6 +24,9 @@ class ElectionSafety {
   static constexpr std::string_view kUnit = "new leaders";
   static constexpr bool kAsks = kHasSummary<P>;
 
+  void SetDemand(const LivenessDemand& demand) {
+    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+  }
   void Start(const Cluster<P>&) { leaders_.clear(); }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
@@ -72,14 +76,16 @@ class ElectionSafety {
   }
 
  private:
-  static bool Declares(Guarantee guarantee) { return kGuaranteesOf<P>.Has(guarantee); }
+  bool Declares(Guarantee guarantee) const { return guarantees_.Has(guarantee); }
 
   static constexpr int kEpochBits = 60;  // the group's number is above them
 
+  Guarantees guarantees_ = kGuaranteesOf<P>;
   std::map<std::pair<std::uint64_t, std::uint64_t>, NodeId> leaders_;  // by epoch and term
 
  public:
   STAMPEDE_FIELDS(ElectionSafety, leaders_)
+  STAMPEDE_LEFT_OUT(guarantees_)
 };
 
 }  // namespace stampede

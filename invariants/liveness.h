@@ -97,12 +97,13 @@ class Liveness {
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
     if (compares_committed_ && Demands(kConvergence) &&
         (has_seen_recovering_ || FinishesRecovery()))
-      use.Applies(Guarantee::kFinishesRecovery, kGuaranteesOf<P>);
+      use.Applies(Guarantee::kFinishesRecovery, guarantees_);
   }
 
   void Start(const LivenessDemand& demand) {
     bound_ = demand.bound;
     progress_demanded_ = demand.progress;
+    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
     healed_at_.reset();
     catch_up_ = {};
     compares_committed_ = has_seen_recovering_ = false;
@@ -248,7 +249,7 @@ class Liveness {
     FindReplicas(seen);
   }
 
-  static bool FinishesRecovery() { return kGuaranteesOf<P>.Has(Guarantee::kFinishesRecovery); }
+  bool FinishesRecovery() const { return guarantees_.Has(Guarantee::kFinishesRecovery); }
 
   // A run that heals at once is at rest before its nodes have started, which are its first steps.
   bool IsSettled(const Observation<P>& seen) const {
@@ -462,6 +463,7 @@ class Liveness {
 
   Duration bound_;
   bool progress_demanded_ = false;
+  Guarantees guarantees_ = kGuaranteesOf<P>;
   std::optional<Time> healed_at_;
   Time deadline_;
   Duration patience_;                   // until a run that is promised nothing halts

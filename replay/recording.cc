@@ -3,9 +3,7 @@
 #include <utility>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/replay/internal/replayer.h"
-#include "stampede/replay/internal/scenario_run.h"
-#include "stampede/replay/records/record_replay.h"
+#include "stampede/replay/run_source.h"
 
 namespace stampede {
 namespace {
@@ -13,15 +11,14 @@ namespace {
 // Records the decisions and commands that a trace holds. See TraceWriter and docs/trace-format.md.
 class DecisionRecorder final : public WholeRunObserver {
  public:
-  explicit DecisionRecorder(std::uint64_t entropy_salt) : entropy_salt_(entropy_salt) {}
-
-  void OnBegin(const ProtocolDriver&, const RunSpec&) override {}
+  void OnBegin(const ProtocolDriver&, const RunSpec& spec) override { spec_ = spec; }
   void OnEnd(const RunOutcome&) override {}
   void OnStep(const StepView& step) override {
     step_ = step.step;
     at_ = step.at;
     input_ = step.cause.packed_name;
-    if (step.entropy != Draw(entropy_salt_, input_)) decisions_.entropy[input_] = step.entropy;
+    if (step.entropy != Draw(spec_.settings.entropy_salt, input_))
+      decisions_.entropy[input_] = step.entropy;
   }
   void OnSent(const MessageName& name, const MessageFault& fault, Time) override {
     if (!fault.quiet()) decisions_.message_faults[name.Packed()] = fault;
@@ -44,13 +41,14 @@ class DecisionRecorder final : public WholeRunObserver {
     commands_.push_back({{now, step_, 0, command}, behind_step ? input_ : 0});
   }
 
-  Recording Finish(const RunSpec& spec, std::uint64_t seed, const RunOutcome& outcome) {
+  Recording Finish(const RunOutcome& outcome, std::string remark) {
     auto decisions = std::make_shared<const Decisions>(std::move(decisions_));
-    return {spec, seed, std::move(decisions), std::move(commands_), outcome, ""};
+    return {spec_,   outcome.seed,     std::move(decisions), std::move(commands_),
+            outcome, std::move(remark)};
   }
 
  private:
-  const std::uint64_t entropy_salt_;
+  RunSpec spec_;
   Decisions decisions_;
   std::vector<PlacedCommand> commands_;
   std::uint64_t window_ = 0;
@@ -61,80 +59,26 @@ class DecisionRecorder final : public WholeRunObserver {
 
 }  // namespace
 
+absl::StatusOr<Recording> internal::RecordSource(const RunSource& source) {
+  DecisionRecorder recorder;
+  RunOutputs outputs;
+  outputs.observer = &recorder;
+  const auto made = source.MakeWhole(outputs);
+  if (!made.ok()) return made.status();
+  return recorder.Finish(made->outcome, source.RemarkOn(*made));
+}
+
 absl::StatusOr<Recording> RecordSeed(const SeededRuns& runs, std::uint64_t seed) {
-  const RunSpec spec = runs.SpecOf(seed);
-  DecisionRecorder recorder(spec.settings.entropy_salt);
-  auto run =
-      runs.protocol().Begin(spec, {seed, runs.AdversaryOf(seed), runs.NewDriver(), &recorder}, "");
-  if (!run.ok()) return run.status();
-  const RunOutcome outcome = (*run)->Finish();
-  return recorder.Finish(spec, seed, outcome);
+  return RecordSource(*internal::SourceOfSeed(runs, seed));
 }
 
 absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
                                          const scenario::Scenario& scenario) {
-  auto spec = SpecOfScenario(protocol, scenario);
-  if (!spec.ok()) return spec.status();
-  const auto shared = std::make_shared<const scenario::Scenario>(scenario);
-  ShortenIfStuck(protocol, shared, *spec);
-  DecisionRecorder recorder(spec->settings.entropy_salt);
-  auto run = BeginScenario(protocol, *spec, shared, /*tolerant=*/false, &recorder);
-  if (!run.ok()) return run.status();
-  const RunOutcome outcome = (*run)->Finish();
-  const ScenarioResult result = ScenarioResultOf(**run);
-  Recording recorded = recorder.Finish(*spec, 0, outcome);
-  if (!result.stuck.empty())
-    recorded.remark = "the scenario does not run to completion: " + result.stuck;
-  return recorded;
+  return RecordSource(*internal::SourceOfScenario(protocol, scenario));
 }
 
 absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::string_view text) {
-  auto trace = ParseTrace(text, protocol.vocabulary(), /*lines=*/false);
-  if (!trace.ok()) return trace.status();
-  const auto recording = RecordingOf(protocol, *trace);
-  if (!recording.ok()) return recording.status();
-  // Record the run again with the current code, which may behave differently from the trace. This
-  // also ties each command to the step that it follows.
-  DecisionRecorder recorder(trace->spec.settings.entropy_salt);
-  const auto run = BeginRecorded(protocol, trace->spec, *recording, std::nullopt, &recorder);
-  std::uint64_t different_step = 0;
-  const std::uint64_t recorded_steps = trace->steps.size();
-  while (!run->ended()) {
-    const std::uint64_t steps = run->steps();
-    // A trace without a violation may end early: at a step limit, or at the end of its scenario.
-    if (steps >= recorded_steps && different_step == 0 && !trace->violation.has_value()) {
-      run->Interrupt();
-      break;
-    }
-    constexpr std::uint64_t kSlack = 1'000;
-    if (steps >= recorded_steps + kSlack) run->Interrupt();
-    run->Step();
-    const std::uint64_t now = run->steps();
-    if (different_step != 0 || now == steps) continue;
-    if (now <= recorded_steps && run->fingerprint() == trace->steps[now - 1].fingerprint) continue;
-    different_step = now;
-    RecordedDriverOf(*run).Diverge();
-  }
-  Recording recorded = recorder.Finish(trace->spec, 0, run->outcome());
-  if (different_step != 0) {
-    recorded.remark = "the run differs from its trace at step " + std::to_string(different_step) +
-                      ": this is the run as it is now; " +
-                      ShowApplied(CountSkipped(**recording, *run), (*recording)->count());
-  }
-  return recorded;
-}
-
-absl::StatusOr<Recording> internal::RecordCluster(const ProtocolDriver& protocol,
-                                                  const ClusterRecords& records) {
-  const RunSpec spec = SpecOfRecords(records);
-  DecisionRecorder recorder(spec.settings.entropy_salt);
-  RunOutputs outputs;
-  outputs.observer = &recorder;
-  const auto replayed = ReplayAsRecorded(protocol, records, outputs);
-  if (!replayed.ok()) return replayed.status();
-  Recording recorded = recorder.Finish(spec, 0, replayed->outcome);
-  recorded.remark = RemarkOn(*replayed);
-  return recorded;
+  return RecordSource(*internal::SourceOfTrace(protocol, std::string(text)));
 }
 
 }  // namespace stampede

@@ -44,9 +44,8 @@ absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
 absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::string_view text);
 
 namespace internal {
-struct ClusterRecords;
-absl::StatusOr<Recording> RecordCluster(const ProtocolDriver& protocol,
-                                        const ClusterRecords& records);
+class RunSource;
+absl::StatusOr<Recording> RecordSource(const RunSource& source);
 }  // namespace internal
 
 }  // namespace stampede

@@ -55,12 +55,28 @@ void RunRecorder::Attach(AnyRun* run) {
 }
 
 void RunRecorder::End(const RunOutcome& outcome) {
-  if (trace_) trace_->End(outcome);
+  End(outcome, outcome, "");
+}
+
+void RunRecorder::End(const ScenarioResult& result, const scenario::Scenario& scenario,
+                      const Vocabulary& vocabulary) {
+  std::string text;
+  if (trace_) {
+    // Messages name lines of the file. But the run may be a variant of it, with other salts.
+    const auto& file = scenario.text.value;
+    const auto as_read = ParseScenario(file == nullptr ? "" : *file, vocabulary);
+    text = as_read.ok() && *as_read == scenario ? *file : WriteScenario(scenario, vocabulary, "");
+  }
+  End(result.run, result.outcome(), text);
+}
+
+void RunRecorder::End(const RunOutcome& run, const RunOutcome& shown, const std::string& scenario) {
+  if (trace_) trace_->End(shown, scenario);
   if (scenario_) {
-    *outputs_.scenario = scenario_->Finish(outcome);
+    *outputs_.scenario = scenario_->Finish(run);
     KeepBoundsOnLeaders(bounds_on_leaders_, *outputs_.scenario);
   }
-  if (outputs_.observer != nullptr) outputs_.observer->OnEnd(outcome);
+  if (outputs_.observer != nullptr) outputs_.observer->OnEnd(shown);
 }
 
 void RunRecorder::OnStep(const StepView& step) {

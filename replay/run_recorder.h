@@ -31,6 +31,9 @@ class RunRecorder final : public RunObserver {
   void Attach(AnyRun* run);
   // Finishes the outputs after the run has ended.
   void End(const RunOutcome& outcome);
+  // The same for a run that only its `scenario` can judge. The trace gets a copy of that.
+  void End(const ScenarioResult& result, const scenario::Scenario& scenario,
+           const Vocabulary& vocabulary);
 
   void OnStep(const StepView& step) override;
   void OnSent(const MessageName& name, const MessageFault& fault, Time arrival) override {
@@ -55,6 +58,8 @@ class RunRecorder final : public RunObserver {
   }
 
  private:
+  void End(const RunOutcome& run, const RunOutcome& shown, const std::string& scenario);
+
   // Calls `function` on every active observer.
   template <class Function, class... Arguments>
   void HandOn(Function function, const Arguments&... arguments) {

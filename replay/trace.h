@@ -17,6 +17,7 @@
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
 #include "stampede/replay/driver/run_spec.h"
+#include "stampede/scenarios/stored_limits.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/names.h"
@@ -75,6 +76,14 @@ struct RecordedCommand {
   Command command;
 };
 
+// A trace's violation, and what is needed to find it again.
+struct TracedFailure {
+  Violation violation;
+  std::optional<std::vector<Guarantee>> guarantees;  // see RunOutcome
+  std::optional<StoredLimits> limits;
+  std::string scenario;  // its text, if only the run's scenario can judge the run
+};
+
 struct Trace {
   std::string protocol;
   std::optional<Behaviour> behaviour;  // of the program that wrote it
@@ -85,6 +94,7 @@ struct Trace {
   Time last_step;  // the time of the last step
   std::optional<Violation> violation;
   std::uint64_t fingerprint = 0;  // of the whole run
+  std::string scenario = {};      // see TracedFailure
 };
 
 // The protocol named in the trace's header. Returns an error if the text is not a trace or has an
@@ -95,6 +105,9 @@ absl::StatusOr<std::string> TraceProtocol(std::string_view text);
 // false, RecordedStep::line stays empty, which saves most of the memory.
 absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabulary,
                                  bool lines = true);
+
+// Reads only the end of the trace. Returns nothing if there is no violation, or if it is damaged.
+std::optional<TracedFailure> FailureOfTrace(std::string_view text);
 
 // The line of one step of a trace, with all that it leaves to earlier lines; "" where there is
 // none.

@@ -9,9 +9,11 @@
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/internal/migrate.h"
 #include "stampede/sim/engine/event_queue.h"
+#include "stampede/sim/guarantee_table.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_options.h"
 
@@ -30,6 +32,16 @@ bool TakeLine(std::string_view& text, std::string_view& line) {
 absl::Status AtLine(std::size_t number, const absl::Status& status) {
   return absl::InvalidArgumentError("line " + std::to_string(number) + ": " +
                                     std::string(status.message()));
+}
+
+absl::StatusOr<TracedFailure> ReadTracedFailure(const Json& line) {
+  TracedFailure failure;
+  ObjectReader fields(line, "");
+  fields.Get("violation", failure.violation);
+  internal::ReadGuaranteesAndLimits(fields, failure.guarantees, failure.limits);
+  fields.Get("scenario", failure.scenario);
+  if (auto status = fields.Finish(); !status.ok()) return status;
+  return failure;
 }
 
 // Parses a command line of a trace, and keeps the first error.
@@ -254,9 +266,7 @@ class TraceReader {
       if (json.contains("lasting")) decisions.lasting = Faults(json["lasting"], "/lasting");
       return;
     }
-    if (json.contains("violation")) {
-      return Keep(FromJson(json["violation"], trace_.violation.emplace()));
-    }
+    if (json.contains("violation")) return ReadViolation(json);
     if (json.contains("window")) {
       std::uint64_t window = 0;
       Keep(FromJson(json["window"], window, "/window"));
@@ -264,6 +274,15 @@ class TraceReader {
       return;
     }
     Error("not a line that a trace can hold: " + std::string(line.substr(0, 60)));
+  }
+
+  void ReadViolation(const Json& json) {
+    auto failure = ReadTracedFailure(json);
+    if (!failure.ok()) return Keep(failure.status());
+    trace_.violation = std::move(failure->violation);
+    trace_.scenario = std::move(failure->scenario);
+    if (failure->guarantees.has_value())
+      trace_.spec.settings.guarantees = AsSet(*failure->guarantees);
   }
 
   void ReadStep(std::string_view line, const Json& json) {
@@ -417,6 +436,21 @@ absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabu
     if (auto status = reader.Add(line, text.empty()); !status.ok()) return status;
   }
   return reader.Finish();
+}
+
+std::optional<TracedFailure> FailureOfTrace(std::string_view text) {
+  std::string copy;
+  text = PlainText(text, copy).value_or("");
+  // The violation is the last line but one. An editor may have added empty lines.
+  for (int lines = 0; lines < 2; ++lines) {
+    text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+    const std::size_t begin = text.rfind('\n') + 1;
+    text = lines == 0 ? text.substr(0, begin) : text.substr(begin);
+  }
+  const Json line = ParseJson(text).value_or(Json());
+  if (!line.is_object() || !line.contains("violation")) return std::nullopt;
+  auto failure = ReadTracedFailure(line);
+  return failure.ok() ? std::optional(*std::move(failure)) : std::nullopt;
 }
 
 std::string StepLine(std::string_view text, std::uint64_t step) {

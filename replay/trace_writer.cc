@@ -9,6 +9,7 @@
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/layout_json.h"
 
 namespace stampede {
@@ -181,9 +182,13 @@ void TraceWriter::OnHeal(const FaultState& lasting) {
   Write(JsonLine(json));
 }
 
-void TraceWriter::End(const RunOutcome& outcome) {
+void TraceWriter::End(const RunOutcome& outcome, const std::string& scenario) {
   if (outcome.violation.has_value()) {
-    Write(JsonLine(Json{{"violation", ToJson(*outcome.violation)}}));
+    Json line = {{"violation", ToJson(*outcome.violation)}};
+    internal::WriteGuaranteesAndLimits(outcome.guarantees,
+                                       internal::LimitsToStore(outcome.violation->invariant), line);
+    if (!scenario.empty()) line["scenario"] = scenario;
+    Write(JsonLine(line));
   }
   Json end = Json::object();
   end["steps"] = ToJson(outcome.steps);

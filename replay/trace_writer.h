@@ -33,7 +33,8 @@ class TraceWriter final : public RunObserver {
       : out_(out), vocabulary_(vocabulary), states_(states), whole_values_(whole_values) {}
 
   void Begin(const RunSpec& spec, const TraceOrigin& origin);
-  void End(const RunOutcome& outcome);
+  // For `scenario`, see TracedFailure.
+  void End(const RunOutcome& outcome, const std::string& scenario = "");
 
   void OnStep(const StepView& step) override;
   void OnSent(const MessageName& name, const MessageFault& fault, Time) override;

@@ -1,6 +1,6 @@
 stampede_library(scenarios
   HEADERS
-    condition.h scenario.h scenario_driver.h scenario_result.h
+    condition.h scenario.h scenario_driver.h scenario_result.h stored_limits.h
     internal/condition_watch.h internal/fault_choice_json.h internal/fault_json.h internal/field_probe.h
     internal/field_value.h internal/finding_json.h
     internal/holds.h internal/layout_json.h internal/migrate.h internal/object_reader.h internal/scenario_adversary.h
@@ -9,7 +9,7 @@ stampede_library(scenarios
     internal/byzantine_effects.h internal/byzantine_json.h internal/roles.h internal/step_effects.h internal/step_reader.h internal/why_ineffective.h
   SOURCES
     condition.cc condition_parser.cc scenario_actions.cc scenario_driver.cc scenario_reader.cc scenario_result.cc
-    ending_faults.cc scenario_ending.cc flexible_replay.cc scenario_writer.cc internal/finding_json.cc
+    ending_faults.cc scenario_ending.cc flexible_replay.cc scenario_writer.cc stored_limits.cc internal/finding_json.cc
     internal/condition_watch.cc internal/fault_choice_json.cc internal/fault_json.cc internal/field_probe.cc
     internal/field_value.cc
     internal/holds.cc internal/layout_json.cc internal/migrate.cc internal/scenario_conditions.cc

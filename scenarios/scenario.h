@@ -21,6 +21,7 @@
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
 #include "stampede/scenarios/condition.h"
+#include "stampede/scenarios/stored_limits.h"
 #include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/faults/decisions.h"
 #include "stampede/sim/faults/fault_choice.h"
@@ -333,6 +334,10 @@ struct Scenario {
   ByzantineOptions byzantine = {};        // `replicas` includes its twins, unlike in the file
   std::optional<bool> stops_midway = {};  // see ChecksEnding()
   bool assumes_led_majority = false;      // see RunSettings
+  // Checked besides those that the protocol declares. For both, see RunOutcome::guarantees and
+  // LimitsToStore() on when a finding has them.
+  std::optional<std::vector<Guarantee>> guarantees = {};
+  std::optional<StoredLimits> limits = {};
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

@@ -11,6 +11,7 @@
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
 #include "stampede/sim/engine/event_queue.h"
+#include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
 namespace {
@@ -38,6 +39,16 @@ bool IsWait(const scenario::Action& action) {
   return std::holds_alternative<scenario::Run>(action) ||
          std::holds_alternative<scenario::Until>(action) ||
          std::holds_alternative<scenario::Settle>(action);
+}
+
+const char* KindOfFailedStep(const scenario::Scenario& scenario, std::size_t index) {
+  if (index == ScenarioResult::kNoStep) return "step";
+  const scenario::Action& action = scenario.steps[index].action;
+  const auto* invoke = std::get_if<scenario::Invoke>(&action);
+  if (invoke != nullptr && invoke->answers.has_value()) return "answers";
+  if (std::holds_alternative<scenario::Never>(action)) return "never";
+  if (std::holds_alternative<scenario::Until>(action)) return "until";
+  return IsCheck(action) ? "check" : "step";
 }
 
 // Whether a step looks at the nodes after healing. An operation that a client asked again would
@@ -109,6 +120,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.insist = !LooksAfterHealing(scenario);
   settings.insists_on_last = settings.insist && ChecksEnding(scenario);
   settings.assumes_led_majority = scenario.assumes_led_majority;
+  if (scenario.guarantees.has_value()) settings.guarantees = internal::AsSet(*scenario.guarantees);
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
                                                       : std::numeric_limits<std::uint64_t>::max();
   if (scenario.random.has_value()) settings.faults = scenario.random->faults;
@@ -294,6 +306,16 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
   if (result_.stuck_at != ScenarioResult::kNoStep) {
     result_.stuck_line = scenario_->steps[result_.stuck_at].line.value;
     result_.stuck_place = ShowPlaceOfStep(*scenario_, result_.stuck_at);
+  }
+  if (!result_.stuck.empty() && !outcome.violation.has_value() && outcome.steps > 0 &&
+      outcome.ending != Ending::kInterrupted) {
+    result_.failed_step = {.invariant = std::string(kScenarioName),
+                           .summary = Disagreement({}, result_),
+                           .details = {},
+                           .step = outcome.steps,
+                           .at = outcome.end,
+                           .node = run.latest_node(),
+                           .kind = KindOfFailedStep(*scenario_, result_.stuck_at)};
   }
   return std::move(result_);
 }

@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -21,6 +23,10 @@ struct IneffectiveStep {
   std::string why;  // the reason, and the likely fix
   STAMPEDE_FIELDS(IneffectiveStep, step, item, why)
 };
+
+// The name of the violation that a failed step of a scenario is. Its kind is "answers", "check",
+// "never", "until" or, for a step that cannot be executed, "step".
+inline constexpr std::string_view kScenarioName = "scenario";
 
 // What happened in the run, independent of the expectation.
 struct ScenarioResult {
@@ -53,9 +59,19 @@ struct ScenarioResult {
   // each sent a message that the other has not.
   std::vector<MessageLie> carried_lies = {};
   ReplicaSet equivocators = {};
+  // `stuck` as a violation, if `run` has none and was not interrupted.
+  std::optional<Violation> failed_step = {};
   STAMPEDE_FIELDS(ScenarioResult, run, stuck, stuck_at, idle, not_reached, checked, remarks,
                   stuck_line, applied, ineffective, stuck_place, open_at_end, ran_on, carried_lies,
-                  equivocators)
+                  equivocators, failed_step)
+
+  // `run` with `failed_step` as its violation: what traces, pages and commands show. `run` itself
+  // has only what the invariants found, because removing a step changes what later steps expect.
+  RunOutcome outcome() const {
+    RunOutcome whole = run;
+    if (failed_step.has_value()) whole.violation = failed_step;
+    return whole;
+  }
 };
 
 // A sentence that says how the result differs from the expectation; empty if they agree.

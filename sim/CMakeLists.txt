@@ -1,7 +1,7 @@
 stampede_library(sim
   HEADERS
     command.h hunt_settings.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
-    caveat_kind.h check_marks.h line_kind.h run_notes.h traits_of_runs.h
+    caveat_kind.h check_marks.h guarantee_table.h line_kind.h run_notes.h traits_of_runs.h
     performance.h run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
@@ -26,7 +26,7 @@ stampede_library(sim
     typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/record_size.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
-    names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
+    guarantee_table.cc names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
     adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
@@ -52,7 +52,7 @@ stampede_test(sim_test
   SOURCES
     barrier_test.cc byzantine/byzantine_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
     ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
-    adversaries/turns/fault_pairs_test.cc
+    adversaries/turns/fault_pairs_test.cc guarantee_table_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc typed/record_size_test.cc
     workload_test.cc world_test.cc
   DEPENDS

@@ -92,6 +92,8 @@ enum class CaveatKind : std::uint8_t {
   kUncheckedGuarantee,
   // Of speed.
   kGrowingRecord,
+  // Of a stored run.
+  kStale,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -108,8 +110,8 @@ constexpr auto EnumNames(CaveatKind) {
                "undecided-loop", "open-spin", "old-kernel", "no-stall-sites", "no-stalls",
                "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
                "other-version", "recovering-limits-faults", "voters-limit-faults", "non-voters",
-               "shared-term", "lone-request", "undeclared", "unchecked-guarantee",
-               "growing-record");
+               "shared-term", "lone-request", "undeclared", "unchecked-guarantee", "growing-record",
+               "stale");
 }
 
 }  // namespace stampede::internal

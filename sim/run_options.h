@@ -110,7 +110,9 @@ struct RunSettings {
   // A scripted client that has given up its last operation before healing asks again, too.
   bool insists_on_last = false;
   bool assumes_led_majority = false;  // see Connectivity. No file has it
-  STAMPEDE_LEFT_OUT(assumes_led_majority)
+  // Checked besides those that the protocol declares. A trace has them beside its violation.
+  Guarantees guarantees = {};
+  STAMPEDE_LEFT_OUT(assumes_led_majority, guarantees)
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,

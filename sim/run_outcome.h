@@ -11,6 +11,7 @@
 
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
+#include "stampede/core/reports/guarantees.h"
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
 #include "stampede/sim/byzantine/options.h"
@@ -45,8 +46,11 @@ struct RunOutcome {
   internal::RunNotes notes = {};
   std::vector<MessageLie> lies = {};             // that have changed a message
   std::vector<std::string> unknown_fields = {};  // that stated lies name: "Vote.view"
+  // The guarantees behind the violated check that were on. Not set if no guarantee bears on that
+  // invariant, or if an earlier release has stored the outcome.
+  std::optional<std::vector<Guarantee>> guarantees = {};
   STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes,
-                  lies, unknown_fields)
+                  lies, unknown_fields, guarantees)
 
   bool halted() const { return ending == Ending::kHalted; }
 };

@@ -123,6 +123,17 @@ TEST(OneRunThatIsStuck, EndsSoonButIsJudgedByTheWholeBound) {
   EXPECT_EQ(Stampede("replay " + file).code, 0);
 }
 
+TEST(OneRunThatIsStuck, HasATraceThatIsJudgedByTheWholeBoundToo) {
+  const std::string file = NewFolder() + "/stuck";
+  Stampede(
+      "shrink 6315411525000381246 --protocol raft --defect pre-candidate-keeps-its-leader -o " +
+      file + ".json");
+  ASSERT_EQ(Stampede("replay " + file + ".json --trace " + file + ".jsonl").code, 1);
+  const Result replayed = Stampede("replay " + file + ".jsonl");
+  EXPECT_THAT(replayed.out, HasSubstr("Every step matches the trace"));
+  EXPECT_THAT(replayed.out, HasSubstr("it is still stuck at 98."));
+}
+
 TEST(StuckFinding, FailsInEveryCommandThatJudgesIt) {
   const std::string folder = NewFolder();
   const std::string hunt = "hunt vsr --defect never-catches-up --seed 1 --jobs 1 --shrink-runs 100";

@@ -4,6 +4,7 @@
 #define STAMPEDE_CORE_REPORTS_GUARANTEES_H_
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 
@@ -35,6 +36,20 @@ class Guarantees {
   constexpr void Add(Guarantee one) { bits_ |= 1U << static_cast<unsigned>(one); }
   constexpr bool Has(Guarantee one) const {
     return (bits_ & 1U << static_cast<unsigned>(one)) != 0;
+  }
+  constexpr bool Contradicts(Guarantee one) const {
+    using enum Guarantee;
+    return (one == kTermsSpanEpochs && Has(kTermsRestartWithEpochs)) ||
+           (one == kTermsRestartWithEpochs && Has(kTermsSpanEpochs));
+  }
+  // These, and those of `more` that they do not contradict.
+  constexpr Guarantees With(Guarantees more) const {
+    Guarantees all = *this;
+    for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
+      const auto one = static_cast<Guarantee>(i);
+      if (more.Has(one) && !all.Contradicts(one)) all.Add(one);
+    }
+    return all;
   }
 
  private:

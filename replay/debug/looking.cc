@@ -66,7 +66,12 @@ std::string Debugger::ShowLastStep() {
 
 std::string Debugger::ShowEnd() const {
   if (!here_.run->ended()) return "";
-  const RunOutcome outcome = here_.run->outcome();
+  RunOutcome outcome = here_.run->outcome();
+  // A recording has the commands of a scenario, but not its checks.
+  if (const RunOutcome& recorded = timeline_.recorded().outcome;
+      recorded.violation.has_value() && recorded.violation->invariant == kScenarioName &&
+      !timeline_.changed())
+    outcome.violation = recorded.violation;
   if (outcome.violation.has_value()) {
     std::string text =
         "VIOLATION " + outcome.violation->invariant + "\n  " + outcome.violation->summary + "\n";
@@ -76,9 +81,7 @@ std::string Debugger::ShowEnd() const {
   std::string text = "The run ends after step " + std::to_string(outcome.steps) + ", ";
   switch (outcome.ending) {
     case Ending::kHalted: text += "halted: the failures exceeded the protocol's fault model"; break;
-    case Ending::kStuck:
-      text += "stuck: what it waits for never happens, or a check of its scenario failed";
-      break;
+    case Ending::kStuck: text += "stuck: what it waits for never happens"; break;
     case Ending::kExcused: text += "with a failure that is not counted as a violation"; break;
     case Ending::kBrief: text += "as a short run, which is not checked for liveness"; break;
     case Ending::kInterrupted: text += "interrupted"; break;

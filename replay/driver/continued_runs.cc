@@ -63,11 +63,12 @@ class ContinuedRuns final : public SeededRuns {
   };
 
   ContinuedRuns(const scenario::Scenario& start, RunSpec spec, std::vector<Model> models,
-                bool exact_events)
+                bool exact_events, std::string stale)
       : start_(std::make_shared<const scenario::Scenario>(start)),
         spec_(std::move(spec)),
         models_(std::move(models)),
-        exact_events_(exact_events) {}
+        exact_events_(exact_events),
+        stale_(std::move(stale)) {}
 
   std::unique_ptr<RunWorker> NewWorker() const override {
     return std::make_unique<ContinuedWorker>(*this, models_[0].runs->NewWorker()->totals());
@@ -112,6 +113,7 @@ class ContinuedRuns final : public SeededRuns {
   const ProtocolDriver& protocol() const override { return models_[0].runs->protocol(); }
   // A scenario has no bounds on leaders unless it asks for them, and that is nobody's choice.
   std::vector<std::string> disabled() const override { return start_->disable; }
+  std::string why_stale() const override { return stale_; }
   bool mix_matters() const override { return models_[0].runs->mix_matters(); }
 
  private:
@@ -128,6 +130,7 @@ class ContinuedRuns final : public SeededRuns {
   const RunSpec spec_;
   const std::vector<Model> models_;
   const bool exact_events_;
+  const std::string stale_;
 };
 
 absl::Status CheckThatScenarioDecides(const RunChoices& choices) {
@@ -190,6 +193,8 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
   scenario::Scenario start = BeforeHealing(scenario);
   if (!choices.defect.empty()) start.defect = choices.defect == "none" ? "" : choices.defect;
   start.disable.insert(start.disable.end(), choices.disable.begin(), choices.disable.end());
+  for (const Guarantee one : choices.guarantees)
+    (start.guarantees.has_value() ? *start.guarantees : start.guarantees.emplace()).push_back(one);
   const bool has_chosen = choices.clients != RunChoices().clients;
   if (has_chosen && (choices.clients.size() != 1 || choices.clients[0] < start.clients)) {
     return absl::InvalidArgumentError("--clients: give one number, at least the " +
@@ -215,7 +220,8 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
 
 absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& protocol,
                                                           const scenario::Scenario& start,
-                                                          const RunChoices& choices) {
+                                                          const RunChoices& choices,
+                                                          std::string stale) {
   auto spec = SpecOfScenario(protocol, start);
   if (!spec.ok()) return spec.status();
   // A walk sets all faults of nodes and links itself.
@@ -241,7 +247,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& 
   }
   if (!models.empty())
     return std::make_unique<ContinuedRuns>(start, *std::move(spec), std::move(models),
-                                           choices.exact_events);
+                                           choices.exact_events, std::move(stale));
   if (!refused.ok()) return refused;
   return absl::InvalidArgumentError("--strategy: only these can continue from this scenario: " +
                                     possible);

@@ -12,6 +12,7 @@
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/guarantee_table.h"
 
 namespace stampede::internal {
 namespace {
@@ -256,6 +257,9 @@ std::vector<std::pair<std::size_t, std::string_view>> DescribedProtocol::highlig
 std::vector<std::string_view> DescribedProtocol::judges() const {
   return table_->checks->Judges();
 }
+Guarantees DescribedProtocol::guarantees() const {
+  return table_->checks->guarantees();
+}
 std::vector<std::string> DescribedProtocol::slips() const {
   return table_->slips();
 }
@@ -307,6 +311,13 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   settings.workload = choices.workload;
   settings.sabotage = choices.sabotage;
   settings.guess_roles = choices.guess_roles;
+  settings.guarantees = AsSet(choices.guarantees);
+  for (const Guarantee one : choices.guarantees) {
+    if (!guarantees().With(settings.guarantees).Has(one)) {
+      return absl::InvalidArgumentError("--guarantees: " + std::string(EnumName(one)) +
+                                        " contradicts another guarantee");
+    }
+  }
   if (choices.sabotage != Sabotage::kNone && !has_clients()) {
     return absl::InvalidArgumentError(std::string(name()) +
                                       " has no clients: there are no responses to corrupt");

@@ -52,6 +52,7 @@ class DescribedProtocol : public ProtocolDriver {
   bool has_disks() const override { return table_->has_disks; }
   bool is_optimized() const override { return table_->nodes.optimized; }
   std::vector<std::string_view> judges() const override;
+  Guarantees guarantees() const override;
   std::vector<std::string> slips() const override;
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }

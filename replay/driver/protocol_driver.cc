@@ -271,8 +271,14 @@ absl::StatusOr<ScenarioResult> ProtocolDriver::RunScenario(const scenario::Scena
   ScenarioResult result = ScenarioResultOf(**run);
   if (result.run.violation.has_value() && !of_whole_run.empty())
     result.run.violation->details.push_back(std::move(of_whole_run));
-  if (recorder != nullptr) recorder->End(result.run);
-  if (outputs.scenario != nullptr && spec->settings.liveness_bound != whole_bound) {
+  // Commands alone repeat neither a step that checks, nor the whole wait of a stuck run.
+  const bool is_shortened = spec->settings.liveness_bound != whole_bound;
+  if (recorder != nullptr && (result.failed_step.has_value() || is_shortened)) {
+    recorder->End(result, *variant, vocabulary());
+  } else if (recorder != nullptr) {
+    recorder->End(result.run);
+  }
+  if (outputs.scenario != nullptr && is_shortened) {
     // With the short bound, the recorded scenario would blame correct code.
     outputs.scenario->liveness_bound = whole_bound;
     if (auto& within = outputs.scenario->expect.no_progress_within) within = whole_bound;

@@ -58,6 +58,7 @@ struct RunChoices {
   // Sizes of groups that are not drawn, by the name of a group or of a role.
   std::vector<std::pair<std::string, std::uint64_t>> groups = {};
   bool guess_roles = false;  // strategies guess the roles of replicas, whatever Summarize says
+  std::vector<Guarantee> guarantees = {};  // checked besides those that the protocol declares
 };
 
 // The strategy of the runs. Only the swarm supports rates of faults and beyond_fault_model. These
@@ -108,6 +109,9 @@ struct ReplayChoices {
   // After step `leave_after`, ignore the trace and let a swarm with the seed `then_random` decide.
   std::uint64_t leave_after = ~std::uint64_t{0};
   std::optional<std::uint64_t> then_random;
+  // A run that matches a trace without a violation ends where the trace does, also if `tolerant`.
+  bool ends_with_trace = false;
+  Guarantees guarantees = {};  // checked besides those of the protocol and of the trace
 };
 
 // A protocol with fixed RunChoices. Each run is a function of its run seed.
@@ -128,6 +132,8 @@ class SeededRuns {
   virtual std::vector<std::string> disabled() const { return SpecOf(0).disabled; }
   // Why the runs check no liveness, though the user did not disable it; "" if they do.
   virtual std::string why_no_liveness() const { return ""; }
+  // If they continue a stored finding: why their passing does not show that it is fixed, or "".
+  virtual std::string why_stale() const { return ""; }
 
   // False if the kinds of operations are all alike in these runs.
   virtual bool mix_matters() const { return true; }
@@ -196,6 +202,7 @@ class ProtocolDriver {
   virtual bool is_optimized() const { return true; }
   // The invariants that hold the answers that clients get against what they asked.
   virtual std::vector<std::string_view> judges() const { return {}; }
+  virtual Guarantees guarantees() const { return {}; }  // that it declares
   // Mistakes in its types that hide something from the checks, one sentence each.
   virtual std::vector<std::string> slips() const { return {}; }
   // The time that a run of `spec` has to recover after healing, unless a scenario names another.
@@ -236,8 +243,9 @@ class ProtocolDriver {
     return std::nullopt;
   }
 
-  // Replays a trace from its decisions, without its seed, and compares each step's fingerprint.
-  // Returns an error if the text is not a valid trace of this protocol.
+  // Replays a trace without its seed, from its decisions or from the scenario that it holds, and
+  // compares each step's fingerprint. Returns an error if the text is not a valid trace of this
+  // protocol.
   absl::StatusOr<Replayed> Replay(std::string_view text, const ReplayChoices& choices,
                                   const RunOutputs& outputs) const;
 

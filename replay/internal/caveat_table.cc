@@ -227,6 +227,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "Long runs are slow, because each Write hashes and copies a field of Durable that grows with "
      "the run: $0. Make it a DiskLog or SharedMap, and write changes with Append or Put "
      "(stampede/core/disk.h).", "", FromNotes::kListed},
+    {CaveatKind::kStale, "stale", kUndecided, "The file is stale. $0", "the file is stale"},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

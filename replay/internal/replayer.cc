@@ -148,6 +148,7 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
                                                 const RunOutputs& outputs) const {
   auto trace = ParseTrace(text, vocabulary(), /*lines=*/false);
   if (!trace.ok()) return trace.status();
+  trace->spec.settings.guarantees = trace->spec.settings.guarantees.With(choices.guarantees);
   const auto recording = RecordingOf(*this, *trace);
   if (!recording.ok()) return recording.status();
   const RunSpec spec = SpecWithEnd(**recording);
@@ -160,7 +161,7 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
     if (replayed.difference.empty()) {
       replayed.different_step = step;
       replayed.difference = std::move(difference);
-      RecordedDriverOf(*run).Diverge();
+      if (run != nullptr) RecordedDriverOf(*run).Diverge();
     }
     return tolerant;
   };
@@ -182,20 +183,36 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
       return true;
     }
     const bool goes_on = compare(step);
+    const bool follows_trace =
+        !tolerant || (choices.ends_with_trace && replayed.difference.empty());
     const bool ended_here =
-        !tolerant && !trace->violation.has_value() && step.step == recorded_steps;
+        follows_trace && !trace->violation.has_value() && step.step == recorded_steps;
     return goes_on && !ended_here;
   };
-  RunRecorder recorder(*this, spec, outputs, {std::string(name()), 0, "recorded", outputs.command},
-                       also);
-  const auto begun = BeginRecorded(*this, spec, *recording, choices.then_random, &recorder);
-  run = begun.get();
-  recorder.Attach(run);
-  replayed.outcome = run->Finish();
-  recorder.End(replayed.outcome);
-  if (outputs.history != nullptr) *outputs.history = run->History();
-  replayed.decisions = (*recording)->count();
-  replayed.skipped = CountSkipped(**recording, *run);
+  if (!trace->scenario.empty() && !leaves) {
+    const auto scenario = ParseScenario(trace->scenario, vocabulary());
+    RunOutputs compared = outputs;
+    compared.on_step = [&](const StepView& step, const RunControl& control) {
+      if (outputs.on_step) outputs.on_step(step, control);
+      compare(step);
+    };
+    const auto result = scenario.ok() ? RunScenario(*scenario, false, compared) : scenario.status();
+    if (!result.ok())
+      return absl::InvalidArgumentError("its scenario: " + std::string(result.status().message()));
+    replayed.outcome = result->outcome();
+  } else {
+    RunRecorder recorder(*this, spec, outputs,
+                         {std::string(name()), 0, "recorded", outputs.command}, also);
+    const auto begun = BeginRecorded(*this, spec, *recording, choices.then_random, &recorder);
+    run = begun.get();
+    recorder.Attach(run);
+    replayed.outcome = run->Finish();
+    recorder.End(replayed.outcome);
+    if (outputs.history != nullptr) *outputs.history = run->History();
+    replayed.decisions = (*recording)->count();
+    replayed.skipped = CountSkipped(**recording, *run);
+    run = nullptr;
+  }
   const std::uint64_t steps = replayed.outcome.steps;
   if (leaves) return replayed;
   if (steps < recorded_steps && steps < outputs.until_step) {

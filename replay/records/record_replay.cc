@@ -483,21 +483,6 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   return result;
 }
 
-absl::StatusOr<ReplayedRecords> ReplayAsRecorded(const ProtocolDriver& protocol,
-                                                 const ClusterRecords& records,
-                                                 const RunOutputs& outputs) {
-  auto replayed = ReplayRecords(protocol, records, outputs);
-  if (!replayed.ok() || replayed->difference.empty()) return replayed;
-  return absl::FailedPreconditionError("the run differs from its records. " + replayed->difference);
-}
-
-std::string RemarkOn(const ReplayedRecords& replayed) {
-  std::string remark;
-  for (const Caveat& caveat : replayed.gaps)
-    remark.append(remark.empty() ? "" : " ").append(caveat.text);
-  return remark;
-}
-
 Evidence EvidenceOf(const ReplayedRecords& replayed) {
   Evidence evidence = EvidenceOf(replayed.outcome);
   if (replayed.same_steps == 0) evidence.checked = 0;

@@ -26,13 +26,6 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
                                               const ClusterRecords& records,
                                               const RunOutputs& outputs);
 
-// The same for a tool that needs the real run: a difference is an error.
-absl::StatusOr<ReplayedRecords> ReplayAsRecorded(const ProtocolDriver& protocol,
-                                                 const ClusterRecords& records,
-                                                 const RunOutputs& outputs);
-// The gaps in one line.
-std::string RemarkOn(const ReplayedRecords& replayed);
-
 Evidence EvidenceOf(const ReplayedRecords& replayed);
 
 }  // namespace stampede::internal

@@ -12,6 +12,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
@@ -19,6 +20,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/search.h"
+#include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_edits.h"
@@ -138,16 +140,6 @@ absl::StatusOr<StageRuns> OpenStage(const SearchStage& stage, const ProtocolDriv
   return StageRuns{[shared](std::uint64_t number) { return (*shared)(number); }, run};
 }
 
-bool HasLostInvariant(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
-  // Any protocol can violate these.
-  constexpr std::array<std::string_view, 6> kBuiltIn = {
-      "", "exception", "exit", "wire-protocol", kLivelockName, kStormName};
-  if (!scenario.finding.has_value() || scenario.finding->is_assertion) return false;
-  const std::string& name = scenario.finding->violation;
-  return !IsFatal(name) && std::ranges::count(kBuiltIn, name) == 0 &&
-         std::ranges::count(protocol.invariants(), name, &InvariantInfo::name) == 0;
-}
-
 bool HasOtherPrograms(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
   const Json stored =
       ParseJson(scenario.options).value_or(Json::object()).value("programs", Json());
@@ -191,7 +183,8 @@ class Rechecker {
   Rechecker(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
             const Attempt& first, const IsOldFailure& is_old)
       : protocol_(protocol), scenario_(scenario), first_(first), is_old_(is_old) {
-    if (is_saved() && !HasLostInvariant(protocol, scenario)) wanted_ = scenario.finding->violation;
+    if (is_saved() && !HasLostInvariant(protocol, CheckOf(scenario)))
+      wanted_ = scenario.finding->violation;
     Note(SummarizeRun(scenario, first.result, protocol.vocabulary()));
     has_whole_run_ &= !first.is_excused;
     rechecked_.stale = UnknownNamesOf(protocol, scenario);
@@ -357,6 +350,31 @@ class Rechecker {
   Rechecked rechecked_;
 };
 
+// Adds the reasons why the check that found the failure may not have judged these runs.
+void AddDoubts(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+               Rechecked& rechecked) {
+  const StoredCheck check = CheckOf(scenario);
+  if (rechecked.stale.empty()) rechecked.stale = WhyCheckIsOff(protocol, check);
+  const OlderFileDoubt doubt = DoubtOlderFile(protocol, check, [&](Guarantee one) {
+    scenario::Scenario stricter = scenario;
+    stricter.guarantees.emplace().push_back(one);
+    return RunAttempt(protocol, stricter).value_or(Attempt()).result.run.violation;
+  });
+  if (doubt.text.empty()) return;
+  if (!doubt.violation.has_value()) {
+    rechecked.doubt = doubt.text + R"( Otherwise add "limits": {} to the scenario.)";
+    return;
+  }
+  rechecked.doubt = doubt.text + R"( Otherwise add "guarantees": [] to the scenario.)";
+  // Any backup that ignores clients violates `progress` with every-node-responds, also once a
+  // deadlock is fixed. Only its title shows that such a file was saved for another failure.
+  const bool is_of_other_failure =
+      scenario.title.starts_with(check.invariant + ": ") &&
+      WithoutData(scenario.title) != WithoutData(HeadlineOf(*doubt.violation));
+  if (scenario.finding.has_value() && !is_of_other_failure && rechecked.stale.empty())
+    rechecked.stale = std::exchange(rechecked.doubt, "");
+}
+
 }  // namespace
 
 absl::StatusOr<SearchChoice> ParseSearchChoice(const std::string& text) {
@@ -390,8 +408,11 @@ absl::StatusOr<scenario::Scenario> RunOfSearch(const ProtocolDriver& protocol,
   return runs->scenario(choice.run);
 }
 
+namespace {
+
 void SetAsideUnknownInvariants(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
-  if (!scenario.finding.has_value() || !scenario.flexible.has_value()) return;
+  if (!scenario.finding.has_value() || !scenario.flexible.has_value() || scenario.disable.empty())
+    return;
   auto spec = SpecOfScenario(protocol, scenario);
   if (!spec.ok()) return;
   std::erase_if(scenario.disable, [&](const std::string& name) {
@@ -404,6 +425,32 @@ void SetAsideUnknownInvariants(const ProtocolDriver& protocol, scenario::Scenari
   });
 }
 
+// Deleting a planted defect is one way to fix it. The others of a list stay planted. Returns a
+// note.
+std::string DropDeletedDefects(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
+  if (!scenario.finding.has_value() || !scenario.expect.violation.empty()) return "";
+  std::vector<std::string> kept;
+  std::vector<std::string> deleted;
+  for (const auto& piece : absl::StrSplit(scenario.defect, ',', absl::SkipEmpty())) {
+    const std::string name(piece);
+    const bool exists = std::ranges::count(protocol.defects(), name, &DefectInfo::name) > 0;
+    (exists ? kept : deleted).push_back(name);
+  }
+  if (deleted.empty()) return "";
+  scenario.defect = absl::StrJoin(kept, ",");
+  return "The defect '" + absl::StrJoin(deleted, ",") +
+         "' no longer exists, so this ran without it. You can remove " +
+         (kept.empty() ? "the key." : "it from the key.");
+}
+
+}  // namespace
+
+std::string FitToProtocol(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
+  std::string note = DropDeletedDefects(protocol, scenario);
+  SetAsideUnknownInvariants(protocol, scenario);
+  return note;
+}
+
 std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
   if (!scenario.flexible.has_value()) return "";
   const Vocabulary vocabulary = protocol.vocabulary();
@@ -414,7 +461,7 @@ std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scena
     if (std::ranges::count(known, type) + std::ranges::count(unknown, type) == 0)
       unknown.push_back(type);
   }
-  if (HasLostInvariant(protocol, scenario)) unknown.push_back(scenario.finding->violation);
+  if (HasLostInvariant(protocol, CheckOf(scenario))) unknown.push_back(scenario.finding->violation);
   if (unknown.empty()) return "";
   for (const InvariantInfo& info : protocol.invariants()) known.push_back(info.name);
   return absl::StrCat("The protocol has no message, timer or invariant '",
@@ -451,9 +498,15 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
 
 Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
                   const Attempt& first, SearchChoice::Depth depth, const IsOldFailure& is_old) {
-  if (scenario.flexible.has_value()) return Rechecker(protocol, scenario, first, is_old).Run(depth);
-  if (HasOtherPrograms(protocol, scenario)) return TryOtherSalts(protocol, scenario, first);
-  return {};
+  Rechecked rechecked;
+  if (scenario.flexible.has_value()) {
+    rechecked = Rechecker(protocol, scenario, first, is_old).Run(depth);
+  } else if (HasOtherPrograms(protocol, scenario)) {
+    rechecked = TryOtherSalts(protocol, scenario, first);
+  }
+  if (!first.result.run.violation.has_value() && !rechecked.failing.has_value())
+    AddDoubts(protocol, scenario, rechecked);
+  return rechecked;
 }
 
 }  // namespace stampede::internal

@@ -58,9 +58,9 @@ absl::StatusOr<scenario::Scenario> RunOfSearch(const ProtocolDriver& protocol,
                                                const scenario::Scenario& saved,
                                                const SearchChoice& choice);
 
-// Moves the invariants that a saved finding disables, and that no longer exist, to its unknown
-// names.
-void SetAsideUnknownInvariants(const ProtocolDriver& protocol, scenario::Scenario& scenario);
+// Takes out of a saved finding the planted defects and the disabled invariants that no longer
+// exist. Those invariants become unknown names. Returns a note on the defects, or "".
+std::string FitToProtocol(const ProtocolDriver& protocol, scenario::Scenario& scenario);
 // What the file names that the protocol no longer has, and how to repair it; "" if nothing.
 std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario);
 
@@ -72,6 +72,7 @@ struct Rechecked {
   std::map<std::string, std::string> others;
   std::string stale;       // why the file no longer fits, and what to do; empty if it fits
   std::string warning;     // the same, if the search makes up for it
+  std::string doubt;       // see OlderFileDoubt. It keeps the outcome, but nothing may delete it
   std::string note;        // for the user; empty if the first run says all
   std::uint64_t runs = 0;  // besides the first
   std::map<std::string, std::uint64_t> old;  // the failing runs that `is_old` excused, by signature

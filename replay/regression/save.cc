@@ -176,6 +176,8 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   ScenarioResult result;
   const bool has_steps = !is_fatal || violation.step > 1;
   if (has_steps) result = protocol.RunScenario(failing, false, outputs).value_or(result);
+  if (result.run.violation.has_value()) failing.guarantees = result.run.guarantees;
+  if (LimitsOfThisProcess().has_value()) failing.limits = LimitsToStore(violation.invariant);
   result.run.violation = violation;
   const bool is_beyond = has_steps && !promises.Explain(result).empty();
 

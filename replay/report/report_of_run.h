@@ -11,12 +11,17 @@
 #include "stampede/replay/records/cluster_records.h"
 #include "stampede/replay/report/recorded_run.h"
 
+namespace stampede::internal {
+class RunSource;
+}  // namespace stampede::internal
+
 namespace stampede::report {
 
 struct ReportedRun {
   RecordedRun run;
-  std::string history;  // as RunOutputs::history
-  std::string remark;   // a note for the user if the run differs from its trace
+  std::string history;       // as RunOutputs::history
+  std::string remark;        // a note for the user if the run differs from its trace
+  bool is_outdated = false;  // a strict replay would refuse its trace
 };
 
 // Details and states are kept for about this many steps at the end of a run.
@@ -25,6 +30,9 @@ inline constexpr std::uint64_t kMostDetails = 20'000;
 inline constexpr std::uint64_t kAnySteps = ~std::uint64_t{0};
 
 // A run longer than `most_steps` is an error. A limit up to kMostDetails also stops the run early.
+absl::StatusOr<ReportedRun> ReportOfSource(const stampede::internal::RunSource& source,
+                                           std::uint64_t most = kAnySteps);
+
 ReportedRun ReportOfSeed(const SeededRuns& runs, std::uint64_t seed);
 absl::StatusOr<ReportedRun> ReportOfSeed(const SeededRuns& runs, std::uint64_t seed,
                                          std::uint64_t most_steps);

@@ -7,7 +7,35 @@
 
 namespace stampede::internal {
 
+void ReadGuaranteesAndLimits(ObjectReader& file, std::optional<std::vector<Guarantee>>& guarantees,
+                             std::optional<StoredLimits>& limits) {
+  file.Get("guarantees", guarantees);
+  const Json* json = file.Find("limits");
+  if (json == nullptr) return;
+  ObjectReader fields(*json, "/limits");
+  StoredLimits& stored = limits.emplace();
+  if (fields.Get("step_timeout", stored.step_timeout) && stored.step_timeout < Milliseconds(1))
+    fields.ReportError(absl::InvalidArgumentError("/limits/step_timeout: the least is 1ms"));
+  fields.Get("memory", stored.memory, ParseBytes);
+  file.ReportError(fields.Finish());
+}
+
+void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guarantees,
+                              const std::optional<StoredLimits>& limits, Json& file) {
+  if (guarantees.has_value()) file["guarantees"] = ToJson(*guarantees);
+  if (!limits.has_value()) return;
+  Json& json = file["limits"] = Json::object();
+  if (limits->step_timeout.has_value())
+    json["step_timeout"] = ShowDuration(std::min(*limits->step_timeout, Seconds(3600)));
+  if (limits->memory.has_value()) {
+    const std::uint64_t kibibytes = (*limits->memory + 1023) / 1024;
+    json["memory"] = kibibytes % 1024 == 0 ? std::to_string(kibibytes / 1024) + "MiB"
+                                           : std::to_string(kibibytes) + "KiB";
+  }
+}
+
 void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
+  ReadGuaranteesAndLimits(file, scenario.guarantees, scenario.limits);
   if (const Json* json = file.Find("flexible"); json != nullptr && *json != false) {
     scenario::Flexible& flexible = scenario.flexible.emplace();
     if (*json != true) {
@@ -36,6 +64,7 @@ void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
 }
 
 void WriteFinding(const scenario::Scenario& scenario, Json& file) {
+  WriteGuaranteesAndLimits(scenario.guarantees, scenario.limits, file);
   if (const auto& flexible = scenario.flexible) {
     Json& json = file["flexible"];
     if (!flexible->holds.empty()) json["holds"] = flexible->holds;

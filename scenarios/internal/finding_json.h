@@ -1,7 +1,8 @@
-// The keys "flexible" and "finding" of a scenario file.
+// The keys of a scenario file that make it a saved finding.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_FINDING_JSON_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_FINDING_JSON_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,13 @@
 
 namespace stampede::internal {
 
+// "guarantees" and "limits", which a trace has beside its violation.
+void ReadGuaranteesAndLimits(ObjectReader& file, std::optional<std::vector<Guarantee>>& guarantees,
+                             std::optional<StoredLimits>& limits);
+void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guarantees,
+                              const std::optional<StoredLimits>& limits, Json& file);
+
+// Those, "flexible" and "finding".
 void ReadFinding(ObjectReader& file, scenario::Scenario& scenario);
 void WriteFinding(const scenario::Scenario& scenario, Json& file);
 

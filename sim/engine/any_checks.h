@@ -50,7 +50,7 @@ class AnyChecks {
   virtual bool Demands(std::string_view /*name*/) const { return false; }
   virtual Agreement AgreementIn(const AnyWorld&) { return {}; }
 
-  virtual Guarantees guarantees() const { return {}; }
+  virtual Guarantees guarantees() const { return {}; }  // that the protocol declares
   virtual void AddGuaranteeUse(internal::GuaranteeUse&) const {}
 
   // For hunts. See ClientHistory::SetBrief().

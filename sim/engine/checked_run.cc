@@ -12,6 +12,7 @@
 #include "stampede/core/run_position.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/waits.h"
+#include "stampede/sim/guarantee_table.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -287,10 +288,30 @@ void CheckedRun::Violate(Violation violation) {
   for (std::string& line : byzantine.Describe(byzantine.WithoutTwins(layout.replicas())))
     violation.details.push_back(std::move(line));
   world_->nodes().liar().Explain(violation);
+  NoteGuarantees(violation);
   violation.summary = layout.WithNames(violation.summary);
   for (std::string& detail : violation.details) detail = layout.WithNames(detail);
   outcome_.violation = std::move(violation);
   outcome_.ending = Ending::kViolation;
+}
+
+void CheckedRun::NoteGuarantees(Violation& violation) {
+  outcome_.guarantees.reset();
+  if (internal::GuaranteesBehind(violation.invariant).empty()) return;
+  const Guarantees declared = checks_->guarantees();
+  const Guarantees on = declared.With(world_->settings().guarantees);
+  internal::GuaranteeUse use;  // a part declares its own
+  checks_->AddGuaranteeUse(use);
+  const bool is_of_part = violation.invariant.find('.') != std::string::npos;
+  std::vector<Guarantee>& behind = outcome_.guarantees.emplace();
+  for (const Guarantee one : internal::GuaranteesBehind(violation.invariant, violation.kind)) {
+    if (!on.Has(one) && !use.checked.Has(one)) continue;
+    behind.push_back(one);
+    if (declared.Has(one) || is_of_part) continue;
+    violation.details.push_back("this run checks the guarantee " + std::string(EnumName(one)) +
+                                R"(, which the program does not declare: see "guarantees" in )"
+                                "docs/regression-tests.md");
+  }
 }
 
 // Adds to a violation of liveness what only the World knows.
@@ -355,12 +376,13 @@ void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) 
   internal::GuaranteeUse use;
   checks_->AddGuaranteeUse(use);
   post_recovery_.AddGuaranteeUse(use);
+  const Guarantees on = checks_->guarantees().With(world_->settings().guarantees);
   if (use.shares_term) notes.Note(CaveatKind::kSharedTerm);
   for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
     const auto one = static_cast<Guarantee>(i);
     if (use.off.Has(one)) notes.Note(CaveatKind::kUndeclared, EnumName(one));
     // That one mostly says what not to check.
-    if (checks_->guarantees().Has(one) && one != Guarantee::kTermsRestartWithEpochs)
+    if (on.Has(one) && one != Guarantee::kTermsRestartWithEpochs)
       notes.Note(CaveatKind::kUncheckedGuarantee, EnumName(one), use.checked.Has(one));
   }
 }

@@ -93,6 +93,7 @@ class CheckedRun {
   void Examine(bool is_quiet);
   void HealOrEnd();
   void AddNotesOnReports(bool is_complete, internal::RunNotes& notes) const;
+  void NoteGuarantees(Violation& violation);
   void SayWhatWaits(Violation& violation) const;
   void Violate(Violation violation);
   void ViolateNow(std::string_view invariant, std::string summary,

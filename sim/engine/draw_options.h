@@ -33,8 +33,9 @@ struct AnyHuntSettings {
   FixedSettings fixed;
   bool checks_liveness = true;
   GroupSizes groups = {};
-  bool guess_roles = false;  // even if the protocol has Summarize
-  bool has_liars = false;    // the Budget of some cluster size has `byzantine`
+  bool guess_roles = false;    // even if the protocol has Summarize
+  bool has_liars = false;      // the Budget of some cluster size has `byzantine`
+  Guarantees guarantees = {};  // see RunSettings
 };
 
 // The strategy that makes the run of `seed`. If the settings rule out the one that the seed names,

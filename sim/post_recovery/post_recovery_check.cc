@@ -87,7 +87,8 @@ class PostRecoveryCheck::Sitting {
     // The messages of a binary's client are TCP segments, and not requests.
     if (has_questions_ && is_calm_ && !StepsAreOpaque(world.nodes().facts().vocabulary)) {
       // Liveness grants each operation half of its bound.
-      lone_.emplace(*client_, checks.guarantees(), Duration(bound_.microseconds() / 4));
+      lone_.emplace(*client_, checks.guarantees().With(settings.guarantees),
+                    Duration(bound_.microseconds() / 4));
     }
     has_writes_ =
         question_.owes_writes && checks.Demands(kExamWritesName) && checks.Demands(kConvergence);

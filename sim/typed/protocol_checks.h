@@ -24,7 +24,7 @@ class ProtocolChecks : public Base {
 
   void Start(const RunSettings& options) final {
     checks_.Start(static_cast<const RunOptions<P>&>(options).cluster,
-                  {options.liveness_bound, options.demand_progress});
+                  {options.liveness_bound, options.demand_progress, options.guarantees});
     Refresh();
   }
   bool CheckAfterStep(const AnyWorld& world) final {

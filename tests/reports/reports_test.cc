@@ -4,10 +4,12 @@
 #include <gtest/gtest.h>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <variant>
 
 #include "stampede/external/driver.h"
 #include "stampede/hosted/hosted.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/testing/hunt.h"
 #include "tests/paths.h"
 #include "tests/reports/system.h"
@@ -240,6 +242,35 @@ TEST_P(ReportsTest, AStricterCheckNeedsItsGuaranteeAndIsNamedWithout) {
   Expect(*NewDriver({Guarantee::kStableVotes}), {"busy", "durable-term", "now votes for"}, 0);
   variant = {Variant::Shape::kRaft, Variant::kEpoch};
   Expect(*NewDriver({Guarantee::kTermsSpanEpochs}), {"busy-has-two-leaders", "election-safety"}, 0);
+}
+
+TEST_P(ReportsTest, AFindingKeepsTheGuaranteeThatFoundIt) {
+  using enum Guarantee;
+  const std::tuple<Guarantee, const char*, Variant> rows[] = {
+      {kMonotonicTerms, "term-falls", {}},
+      {kFinishesRecovery, "recovery-hangs", {}},
+      {kStableVotes, "busy", {Variant::Shape::kRaft, Variant::kEpoch | Variant::kVote}},
+      {kTermsSpanEpochs, "busy-has-two-leaders", {Variant::Shape::kRaft, Variant::kEpoch}}};
+  for (const auto& [guarantee, defect, its_variant] : rows) {
+    SCOPED_TRACE(defect);
+    variant = its_variant;
+    HuntOptions options{.runs = 500, .shrink_for = std::chrono::milliseconds(1)};
+    options.choices.defect = defect;
+    options.choices.replicas = {3};
+    const FindingReport found = Hunt(*NewDriver({guarantee}), options).value().findings.at(0);
+
+    const auto driver = NewDriver({});
+    auto saved = ParseScenario(found.scenario, driver->vocabulary()).value();
+    EXPECT_THAT(saved.guarantees, testing::Optional(testing::ElementsAre(guarantee)));
+    const auto again = driver->RunScenario(saved, false, {}).value().run.violation;
+    EXPECT_EQ(again.value_or(Violation()).invariant, found.outcome.violation->invariant);
+
+    saved.guarantees.reset();  // as in a file of an earlier release
+    const internal::Attempt passed = internal::RunAttempt(*driver, saved).value();
+    EXPECT_FALSE(passed.result.run.violation.has_value());
+    EXPECT_THAT(Recheck(*driver, saved, passed, internal::SearchChoice::Depth::kNone).stale,
+                testing::HasSubstr(EnumName(guarantee)));
+  }
 }
 
 // The verdict of the system that reports nothing more is the reference.

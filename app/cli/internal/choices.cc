@@ -75,6 +75,8 @@ std::string OptionsOf(const RunChoices& choices) {
   for (const std::string& name : choices.disable) {
     options += " --disable " + ShellWord(name);
   }
+  for (const Guarantee one : choices.guarantees)
+    options += " --guarantees " + std::string(EnumName(one));
   if (choices.beyond_fault_model) options += " --beyond-fault-model";
   if (choices.guess_roles) options += " --guess-roles";
   if (!choices.knobs.empty()) options += " --knobs " + absl::StrJoin(choices.knobs, ",");
@@ -325,6 +327,11 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
            "Do not check this invariant, see `" + program.Typed("list invariants") +
                "`; may be repeated")
       .OffersByProtocol(invariants);
+  constexpr auto kGuarantees = EnumNames(Guarantee());
+  command
+      .Add("--guarantees", guarantees_,
+           "Also check these guarantees, such as a,b, as if the program declared them")
+      .Offers({kGuarantees.begin(), kGuarantees.end()});
   command
       .Add("--knobs", knobs_,
            "Knobs that are on in every run, such as a,b, or all. The others are chosen at random")
@@ -382,6 +389,12 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
     choices.settings = errors.Take(ParseSettings(settings_, **protocol));
   }
   choices.sabotage = ParseEnum<Sabotage>(saboteur_).value_or(Sabotage::kNone);
+  for (const std::string& name : Words(guarantees_)) {
+    const auto one = ParseEnum<Guarantee>(name);
+    errors.RefuseIf(!one.has_value(), "--guarantees: there is no guarantee '" + name.substr(0, 64) +
+                                          "'" + Suggestion(name, EnumNames(Guarantee())));
+    if (one.has_value()) choices.guarantees.push_back(*one);
+  }
   choices.knobs = Words(knobs_);
   choices.no_knobs = Words(no_knobs_);
   if (!mix_.empty()) choices.workload = errors.Take(ParseMix(mix_), "--mix");
@@ -457,6 +470,7 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
     chosen.choices.defect = start->defect;
     chosen.start = files.front();
     chosen.start_digest = start->digest;
+    chosen.start_check = start->check;
     chosen.idle.notes.insert(chosen.idle.notes.end(), start->notes.begin(), start->notes.end());
   }
 

@@ -15,6 +15,7 @@
 #include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
 
@@ -29,6 +30,7 @@ struct ChosenRuns {
   internal::IdleChoices idle;
   std::string start = {};  // the file that each run plays first, if any
   std::string start_digest = {};
+  internal::StoredCheck start_check = {};  // its limits apply to these runs
 
   // The arguments that replay the run of this run seed: "replay 7 --defect ...".
   std::string ReplayArguments(std::uint64_t run_seed) const;
@@ -98,6 +100,7 @@ class ChoiceOptions {
   std::string defect_;
   std::string saboteur_;
   std::vector<std::string> settings_;
+  std::vector<std::string> guarantees_;
   std::vector<std::string> knobs_;
   std::vector<std::string> no_knobs_;
   std::string mix_;

@@ -36,8 +36,8 @@ int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
     } else {
       verdict.error = std::string(protocol.status().message());
     }
-    const bool dropped = prune && verdict.error.empty() && !verdict.fails &&
-                         verdict.violation.empty() && verdict.stale.empty();
+    const bool dropped =
+        prune && verdict.is_conclusive() && !verdict.fails && verdict.violation.empty();
     if (dropped) {
       const auto status = RemoveFromCorpus(options.corpus, entry);
       if (!status.ok()) return RefuseInput(status);

@@ -11,7 +11,6 @@
 #include "stampede/cli/internal/prompt.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/debug/debugger.h"
-#include "stampede/replay/trace.h"
 
 namespace stampede {
 namespace {
@@ -101,16 +100,6 @@ struct DebugInput {
   Script script;
 };
 
-absl::StatusOr<Recording> RecordInput(const NamedRun& run, const ProtocolDriver& protocol,
-                                      const DebugOptions& options) {
-  if (run.seed.has_value()) return RecordSeed(*options.chosen->runs, *run.seed);
-  if (run.records.has_value()) return internal::RecordCluster(protocol, *run.records);
-  if (TraceProtocol(run.text).ok()) return RecordTrace(protocol, run.text);
-  const auto scenario = ParseScenario(run.text, protocol.vocabulary());
-  if (!scenario.ok()) return scenario.status();
-  return RecordScenario(protocol, *scenario);
-}
-
 // Executes the earlier lines again, without the steps that ended a process. Prints only the answer
 // to the last line, because the user has seen the others.
 int Repeat(Debugger& debugger, const Earlier& earlier) {
@@ -131,24 +120,21 @@ volatile std::sig_atomic_t long_way_interrupted = 0;
 
 // Repeats the earlier commands, then executes new ones. Calls `note` with each new line before
 // executing it. Returns an exit code.
-int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Earlier& earlier,
+int ServeDebugger(const DebugInput& input, const Earlier& earlier,
                   const std::function<void(const std::string& line)>& note) {
   const NamedRun& run = input.run;
-  const auto protocol =
-      run.seed.has_value() ? options.chosen->protocol : ProtocolOf(run, options.context.protocols);
-  if (!protocol.ok()) return RefuseInput(protocol.status(), run.name);
   std::vector<FatalStep> while_recording;
   for (const Earlier::Died& died : earlier.deaths) {
     if (died.lines == 0) while_recording.push_back(died.step);
   }
   SetFatalSteps(std::move(while_recording));
-  auto recorded = RecordInput(run, **protocol, options);
+  auto recorded = RecordSource(*run.source);
   if (!recorded.ok()) return RefuseInput(recorded.status(), run.name);
   const std::string name = run.seed.has_value() ? "run seed " + run.name
                            : run.is_shrunk      ? "the shrunk run of seed " + run.name
                                                 : run.name;
-  Debugger debugger(**protocol, std::make_shared<const Recording>(*std::move(recorded)), name,
-                    WriteFile);
+  Debugger debugger(run.source->protocol(), std::make_shared<const Recording>(*std::move(recorded)),
+                    name, WriteFile);
   const bool typed = !input.script.has_value();
   if (typed) debugger.StopWhen([] { return long_way_interrupted != 0; });
   CommandLines lines(input.script, earlier.lines.size(), debugger);
@@ -177,12 +163,12 @@ int ServeDebugger(const DebugInput& input, const DebugOptions& options, const Ea
 
 // Runs ServeDebugger() in a child process. If a step ends the child, a new child repeats the
 // commands without that step.
-int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
+int ServeInChildren(const DebugInput& input) {
   constexpr std::size_t kMostDeaths = 20;
   // The child sends its parent each line before executing it, and finally its exit code.
   constexpr char kLine = 'l';
   constexpr char kEnd = 'e';
-  const ChildLimits& limits = options.children.limits();
+  const ChildLimits& limits = input.run.children.limits();
   if (!input.script.has_value()) std::signal(SIGINT, SIG_IGN);
   Earlier earlier;
   while (true) {
@@ -192,7 +178,7 @@ int ServeInChildren(const DebugInput& input, const DebugOptions& options) {
           const auto note = [out](const std::string& line) {
             WriteToPipe(out, kLine + line + "\n");
           };
-          const int exit_code = ServeDebugger(input, options, earlier, note);
+          const int exit_code = ServeDebugger(input, earlier, note);
           WriteToPipe(out, kEnd + std::to_string(exit_code) + "\n");
         },
         limits, ChildProcess::StandardError::kShared);
@@ -225,8 +211,8 @@ int Debug(const DebugOptions& options) {
     if (!script.ok()) return RefuseInput(script.status());
     input.script = LinesOf(*script);
   }
-  if (!options.children.executor().in_process()) return ServeInChildren(input, options);
-  return ServeDebugger(input, options, {}, [](const std::string&) {});
+  if (!options.children.executor().in_process()) return ServeInChildren(input);
+  return ServeDebugger(input, {}, [](const std::string&) {});
 }
 
 }  // namespace

@@ -53,6 +53,7 @@ absl::Status CheckHuntArguments(HuntArguments& options) {
     plan.time = errors.Take(ParseSpan(options.time.empty() ? "60s" : options.time));
   }
   errors.Note(options.children.Parse());
+  options.children = options.children.For(options.chosen->start_check);
   if (!options.shrink_for.empty()) options.shrink_time = errors.Take(ParseSpan(options.shrink_for));
   options.allowance = errors.Take(ParseAllowance(options.allow_undecided), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);

@@ -1,36 +1,15 @@
 #include "stampede/cli/internal/in_child.h"
 
-#include <algorithm>
-#include <cmath>
 #include <iostream>
 #include <sstream>
 #include <unistd.h>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/numbers.h"
 #include "stampede/cli/internal/log.h"
 #include "stampede/cli/internal/text.h"
 #include "stampede/hunt/process/debuggers.h"
-#include "stampede/hunt/process/usable_machine.h"
+#include "stampede/hunt/process/limits.h"
 
 namespace stampede {
-
-absl::StatusOr<std::uint64_t> ParseBytes(std::string_view text) {
-  const std::size_t letters = std::min(text.size(), text.find_first_not_of("0123456789."));
-  const std::string unit = absl::AsciiStrToLower(std::string(text.substr(letters)));
-  const std::size_t power =
-      unit.empty() ? std::string_view::npos : std::string_view("kmgt").find(unit[0]);
-  double number = 0;
-  const bool is_number = absl::SimpleAtod(std::string(text.substr(0, letters)), &number);
-  if (is_number && number == 0 && unit.empty()) return 0;
-  if (is_number && power != std::string_view::npos &&
-      (unit.size() == 1 || unit.substr(1) == "b" || unit.substr(1) == "ib")) {
-    const double bytes = std::ldexp(number, 10 * static_cast<int>(power + 1));
-    if (bytes < 0x1p63) return static_cast<std::uint64_t>(bytes);
-  }
-  return absl::InvalidArgumentError("'" + std::string(text.substr(0, 64)) +
-                                    "' is not an amount of memory such as 512MiB or 4GiB, or 0");
-}
 
 void ChildOptions::AddTo(Subcommand& command) {
   command.Group("Step limits");
@@ -56,12 +35,14 @@ absl::Status ChildOptions::Parse() {
   OptionErrors errors;
   limits_.step_timeout = errors.Take(ParseSpan(step_timeout_), "--step-timeout");
   limits_.memory = errors.Take(ParseBytes(memory_), "--memory");
-  // Cap the default limit at half the usable memory. Otherwise, on a small machine, the kernel
-  // would kill a run before it reaches the limit.
-  if (limits_.memory == ChildLimits().memory) {
-    limits_.memory = std::min(limits_.memory, UsableMemory().bytes / 2);
-  }
+  if (limits_.memory == ChildLimits().memory) limits_.memory = internal::UsualLimits().memory;
   return errors.first();
+}
+
+ChildOptions ChildOptions::For(const internal::StoredCheck& check) const {
+  ChildOptions own = *this;
+  own.limits_ = internal::LimitsFor(check, limits_);
+  return own;
 }
 
 std::string ChildOptions::Arguments() const {

@@ -10,11 +10,9 @@
 #include "absl/status/statusor.h"
 #include "stampede/cli/internal/arguments.h"
 #include "stampede/hunt/executor.h"
+#include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
-
-// Parses "512MiB" or "4GiB" into bytes. "0" means no limit.
-absl::StatusOr<std::uint64_t> ParseBytes(std::string_view text);
 
 // The options that limit a run's time and memory, and --in-process.
 class ChildOptions {
@@ -25,6 +23,8 @@ class ChildOptions {
   // Valid after Parse().
   const ChildLimits& limits() const { return limits_; }
   bool in_process() const { return in_process_; }
+  // These options with the limits of a stored run: see LimitsFor(). Arguments() stay the same.
+  ChildOptions For(const internal::StoredCheck& check) const;
   // The limits that are not the defaults, each after a space, for a command that repeats a run.
   std::string Arguments() const;
   // An executor with these limits, in this process or in children.

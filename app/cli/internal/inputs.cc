@@ -17,7 +17,7 @@ namespace {
 
 // A run that passes has nothing to shrink, and stays a run seed.
 absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
-  const auto made = options.children.executor().MakeRun(*options.chosen->runs, *run.seed);
+  const auto made = run.children.executor().MakeRun(*options.chosen->runs, *run.seed);
   if (!made.ok()) return made.status();
   if (!made->outcome.violation.has_value()) {
     LogInfo("run seed " + run.name +
@@ -26,7 +26,7 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
     return run;
   }
   const FindingReporter reporter(
-      options.context.program, *options.chosen, options.children,
+      options.context.program, *options.chosen, run.children,
       ShrinkLimits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)});
   auto report = reporter.Report({0, made->outcome});
   // The command that follows does not look at the flag.
@@ -37,8 +37,17 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
              (report->mismatch.empty() ? report->not_shrunk : report->mismatch));
     return run;
   }
-  return NamedRun{
-      .name = run.name, .seed = {}, .text = std::move(report->scenario), .is_shrunk = true};
+  const ProtocolDriver& protocol = *options.chosen->protocol;
+  auto scenario = ParseScenario(report->scenario, protocol.vocabulary());
+  if (!scenario.ok()) return scenario.status();
+  run.source = internal::SourceOfScenario(protocol, *std::move(scenario), false, options.of_search);
+  run.words = run.name + " --shrunk";
+  if (options.shrink_runs.has_value())
+    run.words += " --shrink-runs " + std::to_string(*options.shrink_runs);
+  run.words += options.chosen->command_options;
+  run.seed.reset();
+  run.is_shrunk = true;
+  return run;
 }
 
 // A directory from elsewhere must not choose the program that a pasted command starts.
@@ -112,32 +121,27 @@ void RunsOptions::GatherRecords() {
   runs.resize(1);
 }
 
-std::string RunsOptions::WordsOf(const std::string& name) const {
-  std::string words = ShellWord(name);
-  if (shrunk && ParseRunSeed(name).has_value()) {
-    return words + " --shrunk" +
-           (shrink_runs.has_value() ? " --shrink-runs " + std::to_string(*shrink_runs) : "") +
-           chosen->command_options;
-  }
-  for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
-  return words;
-}
-
 absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
-  if (records.empty()) {
-    auto run = ReadRun(name);
-    return run.ok() && run->seed.has_value() && shrunk ? ShrunkRun(*std::move(run), *this) : run;
+  if (const auto seed = ParseRunSeed(name); seed.has_value() && records.empty()) {
+    if (!seed->ok()) return seed->status();
+    NamedRun run{name, internal::SourceOfSeed(*chosen->runs, **seed),
+                 std::to_string(**seed) + chosen->command_options,
+                 children.For(chosen->start_check), **seed};
+    return shrunk ? ShrunkRun(std::move(run), *this) : run;
   }
-  auto surveyed = internal::SurveyRecords(records);
-  if (!surveyed.ok()) return surveyed.status();
-  return NamedRun{name, std::nullopt, "", *std::move(surveyed)};
+  auto source = records.empty() ? ReadRunFile(name, context.protocols, of_traces, of_search)
+                                : ReadRecords(records, context.protocols);
+  if (!source.ok()) return source.status();
+  std::string words = ShellWord(name);
+  for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
+  const ChildOptions own = children.For((*source)->check());
+  return NamedRun{name, *std::move(source), std::move(words), own};
 }
 
-absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
-  if (const auto seed = ParseRunSeed(name); seed.has_value()) {
-    if (!seed->ok()) return seed->status();
-    return NamedRun{name, **seed};
-  }
+absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadRunFile(const std::string& name,
+                                                                 const ProtocolRegistry& protocols,
+                                                                 const ReplayChoices& of_traces,
+                                                                 internal::SearchChoice of_search) {
   if (std::error_code ignored; std::filesystem::is_directory(name, ignored)) {
     return absl::InvalidArgumentError(
         "cannot read it: it is a directory without any *.record file from a server");
@@ -149,18 +153,26 @@ absl::StatusOr<NamedRun> ReadRun(const std::string& name) {
         "it is the record of only one process. Pass the directories with the records of all "
         "processes");
   }
-  return NamedRun{name, std::nullopt, *std::move(text)};
+  const auto traced = TraceProtocol(*text);
+  const auto named = traced.ok() ? traced : ScenarioProtocol(*text);
+  // A file that is neither gets the error of the format that its name suggests.
+  if (!named.ok())
+    return WithoutCompression(name).ends_with(".json") ? named.status() : traced.status();
+  const auto protocol = protocols.Find(*named);
+  if (!protocol.ok()) return protocol.status();
+  if (traced.ok()) return internal::SourceOfTrace(**protocol, *std::move(text), of_traces);
+  auto scenario = ParseScenario(*text, (*protocol)->vocabulary());
+  if (!scenario.ok()) return scenario.status();
+  return internal::SourceOfScenario(**protocol, *std::move(scenario), false, of_search);
 }
 
-absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
-                                                 const ProtocolRegistry& protocols) {
-  if (run.records.has_value()) return protocols.Find(run.records->cluster.protocol);
-  const auto traced = TraceProtocol(run.text);
-  const auto protocol = traced.ok() ? traced : ScenarioProtocol(run.text);
-  if (protocol.ok()) return protocols.Find(*protocol);
-  // The file is neither a trace nor a scenario. Its extension decides which error to report.
-  const bool trace = WithoutCompression(run.name).ends_with(".jsonl");
-  return trace ? traced.status() : protocol.status();
+absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadRecords(
+    const std::vector<std::string>& folders, const ProtocolRegistry& protocols) {
+  auto records = internal::SurveyRecords(folders);
+  if (!records.ok()) return records.status();
+  const auto protocol = protocols.Find(records->cluster.protocol);
+  if (!protocol.ok()) return protocol.status();
+  return internal::SourceOfRecords(**protocol, *std::move(records));
 }
 
 std::string QuotedOptions(const HuntDescription& hunt) {

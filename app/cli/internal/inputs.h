@@ -3,6 +3,7 @@
 #define STAMPEDE_CLI_INTERNAL_INPUTS_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,7 +14,7 @@
 #include "stampede/cli/internal/in_child.h"  // IWYU pragma: export
 #include "stampede/hunt/folder/merge.h"
 #include "stampede/replay/driver/protocol_registry.h"
-#include "stampede/replay/records/cluster_records.h"
+#include "stampede/replay/run_source.h"
 
 namespace stampede {
 
@@ -33,10 +34,11 @@ std::string StemOf(const std::string& input);
 // A run given as a run seed, as a trace or scenario file, or as the records of a cluster.
 struct NamedRun {
   std::string name;
-  std::optional<std::uint64_t> seed;
-  std::string text = {};  // of the file
-  std::optional<internal::ClusterRecords> records = {};
-  bool is_shrunk = false;  // `name` is a run seed, and `text` the scenario to which it shrinks
+  std::shared_ptr<const internal::RunSource> source;
+  std::string words;                       // how a command line names it, with its choices
+  ChildOptions children;                   // with the limits that it has stored
+  std::optional<std::uint64_t> seed = {};  // if `source` is that of a run seed
+  bool is_shrunk = false;  // `name` is a run seed, and `source` the scenario to which it shrinks
 };
 
 // The options shared by commands that take runs. Each run is a run seed or a file. Or all are
@@ -54,10 +56,9 @@ struct RunsOptions {
   // If a run is a folder of records, moves all runs to `records`, and leaves the first as their
   // name. The command's `check` calls this first.
   void GatherRecords();
-  // Like ReadRun(), but also for the records and for --shrunk.
+  // Call this before starting a child process: a pipe can be read only once, and there may be
+  // several children.
   absl::StatusOr<NamedRun> Read(const std::string& name) const;
-  // How a command line names that run.
-  std::string WordsOf(const std::string& name) const;
 
   const CommandContext& context;
   std::vector<std::string> runs;
@@ -67,14 +68,16 @@ struct RunsOptions {
   std::optional<ChosenRuns> chosen;  // set by the command's `check` if some run is a run seed
   bool shrunk = false;
   std::optional<std::uint64_t> shrink_runs;
+  ReplayChoices of_traces = internal::kFollowTrace;
+  internal::SearchChoice of_search;
 };
 
-// Parses a run seed or reads a file. Call this before starting a child process: a pipe can be read
-// only once, and there may be several children.
-absl::StatusOr<NamedRun> ReadRun(const std::string& name);
-// The protocol that the file or the records name. REQUIRES: `run` is no run seed.
-absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
-                                                 const ProtocolRegistry& protocols);
+// Reads a trace or a scenario.
+absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadRunFile(
+    const std::string& name, const ProtocolRegistry& protocols,
+    const ReplayChoices& of_traces = internal::kFollowTrace, internal::SearchChoice of_search = {});
+absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadRecords(
+    const std::vector<std::string>& folders, const ProtocolRegistry& protocols);
 
 // Merges the hunts in these folders and logs damaged files. Rebuilds the command lines, because the
 // files could contain arbitrary commands. They name the files in `out`, unless that is empty.

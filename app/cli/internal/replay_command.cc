@@ -15,19 +15,16 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/process/debuggers.h"
-#include "stampede/replay/compression.h"
-#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/timeline.h"
 #include "stampede/replay/state_text.h"
-#include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"
 
 namespace stampede {
 namespace {
 
 struct ReplayOptions : RunsOptions {
-  using RunsOptions::RunsOptions;
+  explicit ReplayOptions(const CommandContext& of) : RunsOptions(of) { of_traces = {}; }
 
   std::optional<std::uint64_t> until;
   std::string out;
@@ -44,8 +41,6 @@ struct ReplayOptions : RunsOptions {
   std::optional<std::uint64_t> then_seed;
   std::string search;
   // Parsed from the options above.
-  ReplayChoices of_traces;
-  internal::SearchChoice of_search;
   std::vector<std::string> shown;  // the nodes whose states are printed
 };
 
@@ -109,7 +104,8 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
   options.chosen = errors.Take(options.choices.OpenForSeeds(options.runs));
   if (!options.search.empty()) {
     options.of_search = errors.Take(internal::ParseSearchChoice(options.search), "--search");
-    errors.RefuseIf(options.of_search.run == 0, "--search: name one run, such as variation:3");
+    errors.RefuseIf(options.of_search.depth != internal::SearchChoice::Depth::kNone,
+                    "--search: name one run, such as variation:3, or none");
   }
   if (!options.then.empty()) {
     errors.RefuseIf(!options.until.has_value(),
@@ -269,7 +265,7 @@ class ReplayOutput {
     if (const auto status = trace_.Close(); !status.ok()) return status;
     if (!disks_.ok()) return disks_;
     if (!options_.scenario.empty()) {
-      if (outcome.violation.has_value())
+      if (outcome.violation.has_value() && outcome.violation->invariant != kScenarioName)
         scenario_ = internal::AsRegressionTest(protocol, scenario_, *outcome.violation);
       const auto status =
           WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
@@ -290,18 +286,21 @@ class ReplayOutput {
     return states_.Check(outcome);
   }
 
-  // Prints how the run ended. `again` makes it again.
-  void Show(const RunOutcome& outcome, const ProtocolDriver& protocol,
-            const std::function<void(const RunOutputs&)>& again) {
+  // Whether another run would stop at each breakpoint once more.
+  bool is_debugged() const {
+    return options_.stop_before.has_value() || internal::TimeInDebuggers().count() > 0;
+  }
+
+  // Prints how the run ended.
+  void Show(const RunOutcome& outcome, const internal::RunSource& source) {
     report_.outcome = outcome;
-    // The run that makes the timeline would stop at each breakpoint once more.
-    if (outcome.violation.has_value() && !options_.stop_before.has_value() &&
-        internal::TimeInDebuggers().count() == 0) {
+    if (outcome.violation.has_value() && !is_debugged() && source.is_cheap_to_repeat()) {
+      const auto again = [&](const RunOutputs& outputs) { source.Make(outputs).IgnoreError(); };
       report_.SetTimeline(report::TellRun(outcome, again, options_.whole));
     }
     std::cout << states_.text();
     if (outcome.violation.has_value()) {
-      report_.rule = RuleOf(outcome.violation->invariant, protocol);
+      report_.rule = RuleOf(outcome.violation->invariant, source.protocol());
       std::cout << (options_.whole ? ShowFinding(report_, StyleOfOutput())
                                    : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole"));
     } else {
@@ -338,31 +337,12 @@ class ReplayOutput {
   std::string history_;
 };
 
-int ExitCodeOfRun(const RunOutcome& outcome) {
-  return internal::Decide(internal::EvidenceOf(outcome)).code;
-}
-
-int ReplaySeed(std::uint64_t seed, const ReplayOptions& options) {
-  const ChosenRuns& chosen = *options.chosen;
-  ReplayOutput recording(options, chosen.ReplayArguments(seed));
-  recording.OfferToSave(std::to_string(seed) + chosen.command_options);
-  absl::Status status =
-      recording.OpenTrace(*chosen.protocol, std::string(chosen.protocol->name()) + "-" +
-                                                std::to_string(seed) + ".trace.jsonl");
-  if (!status.ok()) return RefuseInput(status);
-  const RunOutcome outcome = chosen.runs->Record(seed, recording.outputs());
-  status = recording.WriteFiles(*chosen.protocol, outcome);
-  if (!outcome.violation.has_value())
-    std::cout << internal::ShowCaveats(internal::CaveatsOf(*chosen.runs));
-  recording.Show(outcome, *chosen.protocol,
-                 [&](const RunOutputs& outputs) { chosen.runs->Record(seed, outputs); });
-  if (status.ok()) status = recording.CheckShown(outcome);
-  return FirstOf(status.ok() ? kNothingFound : RefuseInput(status), ExitCodeOfRun(outcome));
-}
-
-// The arguments that replay the trace with these options.
-std::string ArgumentsForTrace(const std::string& file, const ReplayOptions& options) {
-  std::string command = "replay " + ShellWord(file);
+// The arguments that replay the run with these options.
+std::string ArgumentsFor(const NamedRun& run, const ReplayOptions& options) {
+  std::string command = "replay " + run.words;
+  if (run.source->kind() == internal::RunSource::Kind::kScenario && !options.search.empty())
+    return command + " --search " + options.search;
+  if (run.source->kind() != internal::RunSource::Kind::kTrace) return command;
   if (options.of_traces.tolerant) command += " --tolerant";
   if (options.until.has_value()) command += " --until " + std::to_string(*options.until);
   if (!options.then.empty()) {
@@ -371,145 +351,78 @@ std::string ArgumentsForTrace(const std::string& file, const ReplayOptions& opti
   return command;
 }
 
-int ReplayTrace(const NamedRun& trace, const ReplayOptions& options) {
-  const auto name = TraceProtocol(trace.text);
-  if (!name.ok()) return RefuseInput(name.status(), trace.name);
-  const auto protocol = options.context.protocols.Find(*name);
-  if (!protocol.ok()) return RefuseInput(protocol.status(), trace.name);
-
-  ReplayOutput recording(options, ArgumentsForTrace(trace.name, options));
-  absl::Status status = recording.OpenTrace(**protocol, "replayed-" + FileNameOf(trace.name));
-  if (!status.ok()) return RefuseInput(status);
-  const auto replayed = (*protocol)->Replay(trace.text, options.of_traces, recording.outputs());
-  if (!replayed.ok()) return RefuseInput(replayed.status(), trace.name);
-  status = recording.WriteFiles(**protocol, replayed->outcome);
-  if (status.ok()) status = recording.CheckShown(replayed->outcome);
-  const int written = status.ok() ? kNothingFound : RefuseInput(status);
-
-  const bool goes_on = options.of_traces.then_random.has_value();
-  const bool differs = !replayed->difference.empty();
-  const bool may_differ = options.of_traces.tolerant || goes_on || replayed->was_otherwise;
-  if (may_differ || !differs) {
-    recording.Show(replayed->outcome, **protocol, [&](const RunOutputs& outputs) {
-      // Each replay reads the whole trace into memory, which counts against --memory.
-      constexpr std::size_t kLongTrace = 16 << 20;
-      if (trace.text.size() > kLongTrace) return;
-      (*protocol)->Replay(trace.text, options.of_traces, outputs).status().IgnoreError();
-    });
+// The name of the run's trace in the directory of --out.
+std::string TraceNameOf(const NamedRun& run) {
+  switch (run.source->kind()) {
+    case internal::RunSource::Kind::kSeed:
+      return std::string(run.source->protocol().name()) + "-" + std::to_string(*run.seed) +
+             ".trace.jsonl";
+    case internal::RunSource::Kind::kTrace: return "replayed-" + FileNameOf(run.name);
+    case internal::RunSource::Kind::kScenario: break;
+    case internal::RunSource::Kind::kRecords: return "records.trace.jsonl";
   }
-  if (!differs) {
-    std::cout << (goes_on ? "Every step until then matches the trace.\n"
-                          : "Every step matches the trace.\n");
-    return FirstOf(written, ExitCodeOfRun(replayed->outcome));
-  }
-  std::cout << "The run differs from its trace at step " << replayed->different_step << ":\n"
-            << replayed->difference;
-  if (!may_differ) {
-    std::cout << "The protocol or the simulator has changed since the trace was written, or the "
-                 "protocol is not deterministic.\n";
-    return kNondeterminism;
-  }
-  if (replayed->was_otherwise) {
-    std::cout << "The protocol or the simulator has changed since the trace was written: it was "
-                 "replayed as with --tolerant.\n";
-  }
-  std::cout << ShowApplied(replayed->skipped, replayed->decisions) << ".\n";
-  return FirstOf(written, ExitCodeOfRun(replayed->outcome));
+  return "replayed-" + StemOf(run.name) + ".trace.jsonl";
 }
 
-// Shows what the run does, whatever the file expects. `run` compares the two.
-int ReplayScenario(const NamedRun& run, const ReplayOptions& options) {
-  const auto found = ProtocolOf(run, options.context.protocols);
-  if (!found.ok()) return RefuseInput(found.status(), run.name);
-  const ProtocolDriver& protocol = **found;
-  if (options.of_traces.tolerant || !options.then.empty()) {
-    return RefuseInput(
-        absl::InvalidArgumentError(
-            "--tolerant and --then need a trace: convert the scenario to one with --trace"),
-        run.name);
+// If the run lacks its stored failure, prints what speaks against a fix, and adds it to `evidence`.
+void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::MadeRun& made) {
+  using Depth = internal::SearchChoice::Depth;
+  const internal::Rechecked rechecked =
+      run.source->Recheck(made, std::min(options.of_search.depth, Depth::kNear));
+  if (rechecked.failing.has_value()) {
+    ++made.evidence.violations;
+    std::cout << "It still violates " << run.source->check().invariant << ". " << rechecked.note
+              << "\n";
+    if (rechecked.failing_run.empty()) return;
+    std::cout << "Replay it:   "
+              << options.context.program.Typed("replay " + run.words + " --search " +
+                                               rechecked.failing_run + options.children.Arguments())
+              << "\n";
+    return;
   }
-  auto scenario = ParseScenario(run.text, protocol.vocabulary());
-  if (scenario.ok()) internal::SetAsideUnknownInvariants(protocol, *scenario);
-  if (scenario.ok() && !options.search.empty())
-    scenario = internal::RunOfSearch(protocol, *scenario, options.of_search);
-  if (!scenario.ok()) return RefuseInput(scenario.status(), run.name);
-
-  const std::string words = options.WordsOf(run.name);
-  ReplayOutput recording(
-      options, "replay " + words + (options.search.empty() ? "" : " --search " + options.search));
-  if (run.is_shrunk) {
-    recording.OfferToSave(absl::StrReplaceAll(words, {{" --shrunk", ""}}));
-  } else if (options.search.empty() && !scenario->expect.violation.empty()) {
-    recording.OfferToSave(words);
-  }
-  absl::Status status =
-      recording.OpenTrace(protocol, "replayed-" + StemOf(run.name) + ".trace.jsonl");
-  if (!status.ok()) return RefuseInput(status);
-  const auto attempt = internal::RunAttempt(protocol, *scenario, false, recording.outputs());
-  if (!attempt.ok()) return RefuseInput(attempt.status(), run.name);
-  const ScenarioResult& result = attempt->result;
-  status = recording.WriteFiles(protocol, result.run);
-  recording.Show(result.run, protocol, [&](const RunOutputs& outputs) {
-    protocol.RunScenario(*scenario, false, outputs).status().IgnoreError();
-  });
-  if (status.ok()) status = recording.CheckShown(result.run);
-  int exit_code = ExitCodeOfRun(result.run);
-  if (!attempt->beyond.empty()) std::cout << attempt->beyond << "\n";
-  if (!result.stuck.empty()) {
-    std::cout << "The scenario fails: " << Disagreement({}, result) << "\n";
-    exit_code = FirstOf(exit_code, kViolationFound);
-  } else if (!result.run.violation.has_value() && scenario->flexible.has_value() &&
-             result.run.ending != Ending::kInterrupted && !run.is_shrunk) {
-    std::cout << "An edit can move these steps off their bug. "
-              << (scenario->expect.violation.empty() ? "`run` also searches"
-                                                     : "After `save`, `run` also searches")
-              << " for it near them.\n";
-  }
-  return FirstOf(status.ok() ? kNothingFound : RefuseInput(status), exit_code);
+  if (!rechecked.doubt.empty()) std::cout << rechecked.doubt << "\n";
+  if (rechecked.stale.empty()) return;
+  made.evidence.caveats.push_back(
+      internal::MakeCaveat(internal::CaveatKind::kStale, {rechecked.stale}));
+  std::cout << made.evidence.caveats.back().text << "\n";
 }
 
-int ReplaySurveyed(const internal::ClusterRecords& records, const ReplayOptions& options) {
-  const std::string& name = options.runs.front();
-  const auto protocol = options.context.protocols.Find(records.cluster.protocol);
-  if (!protocol.ok()) return RefuseInput(protocol.status(), name);
-  ReplayOutput recording(options, "replay " + options.WordsOf(name));
-  absl::Status status = recording.OpenTrace(**protocol, "records.trace.jsonl");
+int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
+  const internal::RunSource& source = *run.source;
+  ReplayOutput recording(options, ArgumentsFor(run, options));
+  const bool is_story = source.kind() == internal::RunSource::Kind::kScenario &&
+                        options.search.empty() && !source.scenario()->expect.violation.empty();
+  if (run.seed.has_value() || run.is_shrunk || is_story)
+    recording.OfferToSave(run.is_shrunk ? absl::StrReplaceAll(run.words, {{" --shrunk", ""}})
+                                        : run.words);
+  absl::Status status = recording.OpenTrace(source.protocol(), TraceNameOf(run));
   if (!status.ok()) return RefuseInput(status);
-  const auto replayed = internal::ReplayRecords(**protocol, records, recording.outputs());
-  if (!replayed.ok()) return RefuseInput(replayed.status(), name);
-  status = recording.WriteFiles(**protocol, replayed->outcome);
-  if (status.ok()) status = recording.CheckShown(replayed->outcome);
-
-  std::cout << internal::ShowCaveats(replayed->gaps);
-  if (replayed->difference.empty()) {
-    recording.Show(replayed->outcome, **protocol, [&](const RunOutputs& outputs) {
-      internal::ReplayRecords(**protocol, records, outputs).status().IgnoreError();
-    });
-  } else {
-    std::cout
-        << "The run differs from its records. " << replayed->difference
-        << "\nThe server was built from different code, or the protocol is not deterministic.\n";
-  }
-  std::cout << replayed->same_steps << " of " << records.steps
-            << " recorded steps had the same input and effects as in the real run.\n";
+  auto made = source.Make(recording.outputs());
+  if (!made.ok()) return RefuseInput(made.status(), run.name);
+  status = recording.WriteFiles(source.protocol(), made->outcome);
+  if (status.ok()) status = recording.CheckShown(made->outcome);
+  if (run.seed.has_value() && !made->outcome.violation.has_value())
+    std::cout << internal::ShowCaveats(internal::CaveatsOf(*options.chosen->runs));
+  if (!made->is_refused) recording.Show(made->outcome, source);
+  std::cout << made->account;
+  if (!recording.is_debugged()) RecheckPass(run, options, *made);
   return FirstOf(status.ok() ? kNothingFound : RefuseInput(status),
-                 internal::Decide(internal::EvidenceOf(*replayed)).code);
+                 made->is_refused ? kNondeterminism : internal::Decide(made->evidence).code);
 }
 
 int ReplayOne(const std::string& name, const ReplayOptions& options) {
   const auto run = options.Read(name);
   if (!run.ok()) return RefuseInput(run.status(), name);
-  const auto replay = [&] {
-    if (run->records.has_value()) return ReplaySurveyed(*run->records, options);
-    if (run->seed.has_value()) return ReplaySeed(*run->seed, options);
-    // A file that is neither gets the error of the format that its name suggests.
-    const bool is_scenario =
-        !TraceProtocol(run->text).ok() &&
-        (WithoutCompression(name).ends_with(".json") || ScenarioProtocol(run->text).ok());
-    return is_scenario ? ReplayScenario(*run, options) : ReplayTrace(*run, options);
-  };
+  if (run->source->kind() == internal::RunSource::Kind::kScenario &&
+      (options.of_traces.tolerant || !options.then.empty())) {
+    return RefuseInput(
+        absl::InvalidArgumentError(
+            "--tolerant and --then need a trace: convert the scenario to one with --trace"),
+        name);
+  }
+  const auto replay = [&] { return ReplayRun(*run, options); };
   // With --break, replay in this process: the debugger is attached to it, not to a child.
-  return options.stop_before.has_value() ? replay() : options.children.Call(replay);
+  return options.stop_before.has_value() ? replay() : run->children.Call(replay);
 }
 
 int ReplayAll(const ReplayOptions& options) {
@@ -534,7 +447,8 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
       "The protocol, for a run seed; a file specifies its own");
   options->AddShrunk(command);
   command.Add("--search", options->search,
-              "For a saved finding: replay this run of its search, such as variation:3");
+              "For a saved finding: replay this run of its search, such as variation:3. With none, "
+              "do not search near its steps if they pass");
   command.Add("--until", options->until, "End the run after this step");
   command.Add("--trace", options->trace, "Write the trace of the run to this file")
       .IsOutputFile(options->trace);

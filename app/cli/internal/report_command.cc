@@ -18,7 +18,6 @@
 #include "stampede/replay/report/page.h"
 #include "stampede/replay/report/report_of_run.h"
 #include "stampede/replay/report/svg_picture.h"
-#include "stampede/replay/trace.h"
 
 namespace stampede {
 namespace {
@@ -111,32 +110,19 @@ absl::Status CheckReportOptions(ReportOptions& options) {
 // Makes `run` and records it for the report.
 absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_defect,
                                            const ReportOptions& options) {
-  const auto commands = [&](report::RecordedRun& made, const std::string& arguments) {
-    const Program& program = options.context.program;
-    made.commands.push_back({"Replay it", program.Recorded("replay " + arguments)});
-    made.commands.push_back({"Step through it", program.Recorded("debug " + arguments)});
-    if (!run.is_shrunk)
-      made.commands.push_back({"Shrink it", program.Recorded("shrink " + arguments)});
+  std::shared_ptr<const internal::RunSource> source = run.source;
+  if (without_defect && source->scenario() != nullptr)
+    source = internal::SourceOfScenario(source->protocol(), *source->scenario(), true);
+  auto made = report::ReportOfSource(
+      *source, options.is_picture() && !options.why ? kMostInPicture : report::kAnySteps);
+  if (!made.ok()) return made;
+  const auto add = [&](const char* what, const std::string& command) {
+    made->run.commands.push_back(
+        {what, options.context.program.Recorded(command + " " + run.words)});
   };
-  const std::uint64_t most =
-      options.is_picture() && !options.why ? kMostInPicture : report::kAnySteps;
-  if (run.seed.has_value()) {
-    auto made = report::ReportOfSeed(*options.chosen->runs, *run.seed, most);
-    if (!made.ok()) return made;
-    commands(made->run, std::to_string(*run.seed) + options.chosen->command_options);
-    return made;
-  }
-  const auto protocol = ProtocolOf(run, options.context.protocols);
-  if (!protocol.ok()) return protocol.status();
-  if (run.records.has_value()) {
-    auto made = report::ReportOfRecords(**protocol, *run.records, most);
-    if (made.ok()) commands(made->run, options.WordsOf(run.name));
-    return made;
-  }
-  const bool traced = TraceProtocol(run.text).ok();
-  auto made = traced ? report::ReportOfTrace(**protocol, run.text, most)
-                     : report::ReportOfScenario(**protocol, run.text, without_defect, most);
-  if (made.ok()) commands(made->run, options.WordsOf(run.name));
+  add("Replay it", made->is_outdated ? "replay --tolerant" : "replay");
+  add("Step through it", "debug");
+  if (!run.is_shrunk) add("Shrink it", "shrink");
   return made;
 }
 
@@ -198,10 +184,15 @@ int ReportRuns(const ReportOptions& options) {
       if (const int code = add(runs.front(), true); code != kNothingFound) return code;
       made.front().run.label = "with the defect";
     }
+    // Scripts rely on this exit code to notice that a trace is out of date.
+    const bool differs = std::ranges::any_of(made, [](const auto& one) { return one.is_outdated; });
     const auto text = ReportInFormat(std::move(made), options);
-    return text.ok() ? WriteReport(*text, options) : RefuseInput(text.status());
+    if (!text.ok()) return RefuseInput(text.status());
+    return FirstOf(WriteReport(*text, options), differs ? kBadInput : kNothingFound);
   };
-  return options.children.Call(report);
+  // One child makes both runs.
+  const bool second_has_limits = runs.back().source->check().limits.has_value();
+  return (second_has_limits ? runs.back() : runs.front()).children.Call(report);
 }
 
 int ReportHunt(const ReportOptions& options) {

@@ -12,9 +12,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/readable.h"
-#include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/regression/regression.h"
-#include "stampede/replay/trace.h"
 #include "stampede/scenarios/condition.h"
 
 namespace stampede {
@@ -68,14 +66,10 @@ constexpr std::size_t kMaxStepsOfATest = 40;
 // Writes a finding's scenario as a test that expects no violation.
 int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
              const ShrinkCommandOptions& options) {
-  if (!test.finding.has_value()) {
-    LogError("the shrunk run did not fail again, so no test was saved");
-    return kNondeterminism;
-  }
   std::string name = options.name;
   if (name.empty()) {
     constexpr std::size_t kMaxLength = 60;
-    name = AsOneWord(test.finding->violation).substr(0, kMaxLength);
+    if (test.finding.has_value()) name = AsOneWord(test.finding->violation).substr(0, kMaxLength);
     std::erase_if(name,
                   [](unsigned char letter) { return !std::isalnum(letter) && letter != '-'; });
     if (name.empty()) name = "finding";
@@ -84,7 +78,7 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
   std::error_code error;
   for (int number = 2; std::filesystem::exists(file, error); ++number)
     file = TestFile(options, name + "-" + std::to_string(number));
-  test.expect = {};
+  if (!test.expect.violation.empty()) test.expect = {};
   test.passes_without_defect = false;
   if (const auto status = WriteFile(file, WriteScenario(test, protocol.vocabulary(), ""));
       !status.ok())
@@ -94,7 +88,7 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
   std::cout << "Saved " << file << ". It fails until the bug is fixed"
             << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
             << "\nCommit it with the fix.\n";
-  if (test.steps.size() > kMaxStepsOfATest) {
+  if (test.finding.has_value() && test.steps.size() > kMaxStepsOfATest) {
     std::cout << "Warning: a test of " << test.steps.size()
               << " steps may miss its bug after an edit. To shrink it further, save it again with "
                  "a larger --shrink-runs.\n";
@@ -122,94 +116,48 @@ absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
   return errors.first();
 }
 
-struct FailingRun {
-  const ProtocolDriver* protocol = nullptr;
-  scenario::Scenario scenario;
-  std::optional<RunSettings> of_trace;
-  RunOutcome recorded;  // only of a run seed
-};
-
 // The choices that led to the run, as far as they are known.
-RunChoices ChoicesOf(const NamedRun& run, const FailingRun& failing,
+RunChoices ChoicesOf(const NamedRun& run, const internal::RunAsScenario& failing,
                      const ShrinkCommandOptions& options) {
   RunChoices choices =
       run.seed.has_value() ? options.chosen->choices : ChoicesOfFile(failing.scenario);
-  if (failing.of_trace.has_value()) {
-    FaultChoice faults = failing.of_trace->faults;
+  if (run.source->kind() == internal::RunSource::Kind::kTrace && failing.settings.has_value()) {
+    FaultChoice faults = failing.settings->faults;
     faults.SwitchOff(choices.profile.faults.off);
     choices.profile.faults = std::move(faults);
-    choices.workload.weights = failing.of_trace->workload.mix;
+    choices.workload.weights = failing.settings->workload.mix;
   }
   if (!options.any_setup) return choices;
   return {.profile = {.faults = choices.profile.faults, .latency = {}}};
 }
 
-class SettingsKeeper final : public WholeRunObserver {
- public:
-  explicit SettingsKeeper(std::optional<RunSettings>& settings) : settings_(settings) {}
-  void OnBegin(const ProtocolDriver&, const RunSpec& spec) override { settings_ = spec.settings; }
-  void OnEnd(const RunOutcome&) override {}
-
- private:
-  std::optional<RunSettings>& settings_;
-};
-
-absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOptions& options) {
-  FailingRun failing;
-  RunOutputs outputs;
-  outputs.scenario = &failing.scenario;
-  if (run.seed.has_value()) {
-    failing.protocol = options.chosen->protocol;
-    failing.recorded = options.chosen->runs->Record(*run.seed, outputs);
-    return failing;
-  }
-  const auto unfit = [&run](const absl::Status& status) {
-    return absl::InvalidArgumentError(run.name + ": " + std::string(status.message()));
-  };
-  const auto protocol = ProtocolOf(run, options.context.protocols);
-  if (!protocol.ok()) return unfit(protocol.status());
-  failing.protocol = *protocol;
-  if (run.records.has_value()) {
-    const auto joined = internal::ReplayAsRecorded(**protocol, *run.records, outputs);
-    if (!joined.ok()) return unfit(joined.status());
-    if (!joined->gaps.empty()) LogInfo(run.name + ": " + internal::RemarkOn(*joined));
-    return failing;
-  }
-  if (!TraceProtocol(run.text).ok()) {
-    auto scenario = ParseScenario(run.text, failing.protocol->vocabulary());
-    if (!scenario.ok()) return unfit(scenario.status());
-    // The result would lack the steps with unknown names.
-    if (const std::string stale = internal::UnknownNamesOf(**protocol, *scenario); !stale.empty())
-      return unfit(absl::InvalidArgumentError("the file is stale. " + stale));
-    failing.scenario = *std::move(scenario);
-    return failing;
-  }
-  SettingsKeeper keeper(failing.of_trace);
-  outputs.observer = &keeper;
-  const auto replayed = failing.protocol->Replay(run.text, {}, outputs);
-  if (!replayed.ok()) return unfit(replayed.status());
-  if (!replayed->difference.empty()) {
-    LogInfo(run.name + ": the run differs from its trace at step " +
-            std::to_string(replayed->different_step) + "; " +
-            ShowApplied(replayed->skipped, replayed->decisions));
-  }
-  return failing;
+// Writes the result of `shrink`.
+int WriteShrunk(const std::string& text, const std::string& output) {
+  if (output.empty()) std::cout << text;
+  const absl::Status status = output.empty() ? absl::OkStatus() : WriteFile(output, text);
+  return status.ok() ? kViolationFound : RefuseInput(status);
 }
 
 // Shrinks one run and returns an exit code. `variants` executes the candidate runs.
 int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
            const Executor& variants) {
-  const auto failing = AsScenario(run, options);
-  if (!failing.ok()) return RefuseInput(failing.status());
-  // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A
-  // run that `replay --scenario` has only recorded has no title, and a test expects no violation.
+  const ProtocolDriver& protocol = run.source->protocol();
+  const auto failing = internal::AsScenario(*run.source);
+  if (!failing.ok()) return RefuseInput(failing.status(), run.name);
+  if (!failing->made.remark.empty()) LogInfo(run.name + ": " + failing->made.remark);
   const bool is_finding = options.saves && failing->scenario.finding.has_value();
-  const bool was_printed =
-      !failing->scenario.title.empty() && !failing->scenario.expect.violation.empty();
-  const bool shrinks_further =
-      !was_printed || options.shrink_runs.has_value() || options.most_time.has_value();
-  if (is_finding && (failing->scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further))
-    return SaveTest(failing->scenario, *failing->protocol, options);
+  if (!failing->stale.empty() && !is_finding)
+    return RefuseInput(absl::InvalidArgumentError("the file is stale. " + failing->stale),
+                       run.name);
+  const RunOutcome& recorded = failing->made.outcome;
+  // Without the write before it, a read that expects its value would fail on correct code too.
+  if (recorded.violation.has_value() && recorded.violation->invariant == kScenarioName) {
+    LogInfo(run.name + ": " + recorded.violation->summary +
+            ". The scenario stays as it is, because that step depends on the others");
+    return options.saves
+               ? SaveTest(failing->scenario, protocol, options)
+               : WriteShrunk(WriteScenario(failing->scenario, protocol.vocabulary(), ""), output);
+  }
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
   limits.runs = options.shrink_runs.value_or(limits.runs);
@@ -217,22 +165,25 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
   if (run.seed.has_value()) limits.found_by = options.chosen->runs->StrategyOf(*run.seed);
-  const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
+  const auto report = ShrinkWithin(limits, protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
   // Its bug may have been fixed already.
-  if (!report.ok() && is_finding) return SaveTest(failing->scenario, *failing->protocol, options);
-  if (const RunOutcome& recorded = failing->recorded; recorded.violation.has_value()) {
+  if (!report.ok() && is_finding) return SaveTest(failing->scenario, protocol, options);
+  if (run.seed.has_value() && recorded.violation.has_value()) {
     const std::string mismatch =
         ReplayMismatch(recorded, report.ok() ? report->before : RunOutcome());
     if (!mismatch.empty()) LogError(mismatch + ", which `replay --trace` writes");
     if (!mismatch.empty() && !report.ok()) return kNondeterminism;
   }
   if (!report.ok()) return RefuseInput(report.status(), where);
-  const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
+  const std::string file = ShrunkFile(*report, protocol, run.name);
   if (options.saves) {
-    const auto test = ParseScenario(file, failing->protocol->vocabulary());
-    return test.ok() ? SaveTest(*test, *failing->protocol, options) : RefuseInput(test.status());
+    const auto test = ParseScenario(file, protocol.vocabulary());
+    if (!test.ok()) return RefuseInput(test.status());
+    if (test->finding.has_value()) return SaveTest(*test, protocol, options);
+    LogError("the shrunk run did not fail again, so no test was saved");
+    return kNondeterminism;
   }
   char summary[160];
   std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
@@ -240,16 +191,28 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
                 static_cast<unsigned long long>(report->shrunk.runs), report->seconds.count(),
                 report->shrunk.finished ? "" : "; stopped early");
   LogInfo((where.empty() ? "" : where + " -> " + output + ": ") + summary);
-  if (output.empty()) {
-    std::cout << file;
-  } else if (const auto status = WriteFile(output, file); !status.ok()) {
-    return RefuseInput(status);
-  }
-  return kViolationFound;
+  return WriteShrunk(file, output);
+}
+
+// A finding is saved as it was printed, unless the user gives a limit for further shrinking. A run
+// that `replay --scenario` has only recorded has no title, and a test expects no violation.
+bool IsSavedAsItIs(const scenario::Scenario& scenario, const ShrinkCommandOptions& options) {
+  const bool was_printed = !scenario.title.empty() && !scenario.expect.violation.empty();
+  const bool shrinks_further =
+      !was_printed || options.shrink_runs.has_value() || options.most_time.has_value();
+  return options.saves && scenario.finding.has_value() &&
+         (scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further);
 }
 
 int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options) {
-  const Executor executor = options.children.executor();
+  if (const scenario::Scenario* written = run.source->scenario()) {
+    const ProtocolDriver& protocol = run.source->protocol();
+    // The result would lack the steps with unknown names.
+    if (const std::string stale = internal::UnknownNamesOf(protocol, *written); !stale.empty())
+      return RefuseInput(absl::InvalidArgumentError("the file is stale. " + stale), run.name);
+    if (IsSavedAsItIs(*written, options)) return SaveTest(*written, protocol, options);
+  }
+  const Executor executor = run.children.executor();
   if (executor.in_process()) return Shrink(run, output, options, executor);
   const std::atomic<bool>& interrupted = ListenForInterrupts();
   CallOptions call;
@@ -257,7 +220,7 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
   call.patience = std::chrono::seconds(2);
   // First find out whether a step of the original run ends its process.
   auto fatal =
-      executor.FatalStepsOf([&] { AsScenario(run, options).status().IgnoreError(); }, call);
+      executor.FatalStepsOf([&] { internal::AsScenario(*run.source).IgnoreError(); }, call);
   if (!fatal.ok()) return RefuseInput(fatal.status());
   call.fatal_steps = *std::move(fatal);
   call.error = ChildProcess::StandardError::kShared;

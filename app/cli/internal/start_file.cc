@@ -5,27 +5,22 @@
 
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/continued_runs.h"
-#include "stampede/replay/records/record_replay.h"
-#include "stampede/replay/trace.h"
 
 namespace stampede {
 namespace {
 
-absl::StatusOr<NamedRun> ReadStart(const std::vector<std::string>& paths) {
-  if (std::ranges::any_of(paths, internal::HoldsRecords)) {
-    auto records = internal::SurveyRecords(paths);
-    if (!records.ok()) return records.status();
-    return NamedRun{paths[0], std::nullopt, "", *std::move(records)};
-  }
+absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadStart(
+    const std::vector<std::string>& paths, const ProtocolRegistry& protocols) {
+  if (std::ranges::any_of(paths, internal::HoldsRecords)) return ReadRecords(paths, protocols);
   if (paths.size() > 1) return absl::InvalidArgumentError("a hunt starts from one file");
   // Other processes read it again.
   if (paths[0] == "-") return absl::InvalidArgumentError("a hunt cannot start from standard input");
-  auto run = ReadRun(paths[0]);
-  if (run.ok() && run->seed.has_value())
+  if (ParseRunSeed(paths[0]).has_value())
     return absl::InvalidArgumentError("a hunt starts from a file, not from a run seed");
-  return run;
+  return ReadRunFile(paths[0], protocols);
 }
 
 // Records give each node its version by a step. Hunts upgrade from the version of the cluster.
@@ -40,27 +35,23 @@ void BeginInOldestVersion(scenario::Scenario& recorded) {
   if (versions.size() == recorded.replicas) recorded.first_version = std::ranges::min(versions);
 }
 
-absl::StatusOr<std::string> TextOfStart(const NamedRun& run, const ProtocolDriver& protocol,
-                                        const RunChoices& choices) {
-  absl::StatusOr<scenario::Scenario> whole = scenario::Scenario();
-  RunOutputs outputs;
-  outputs.scenario = &*whole;
-  if (run.records.has_value()) {
-    const auto joined = internal::ReplayAsRecorded(protocol, *run.records, outputs);
-    if (!joined.ok()) return joined.status();
-    if (!joined->gaps.empty() || !joined->difference.empty())
-      LogInfo(run.name + ": " + internal::RemarkOn(*joined));
-    BeginInOldestVersion(*whole);
+// What a child sends back.
+struct PlayedStart {
+  std::string scenario;
+  std::string remark;
+  std::string stale;
+  STAMPEDE_FIELDS(PlayedStart, scenario, remark, stale)
+};
 
-  } else if (TraceProtocol(run.text).ok()) {
-    const auto replayed = protocol.Replay(run.text, {}, outputs);
-    if (!replayed.ok()) return replayed.status();
-  } else {
-    whole = ParseScenario(run.text, protocol.vocabulary());
-  }
-  const auto start = whole.ok() ? internal::StartOfHunt(protocol, *whole, choices) : whole;
+absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
+                                      const RunChoices& choices) {
+  auto whole = internal::AsScenario(source);
+  if (!whole.ok()) return whole.status();
+  if (source.kind() == internal::RunSource::Kind::kRecords) BeginInOldestVersion(whole->scenario);
+  const auto start = internal::StartOfHunt(source.protocol(), whole->scenario, choices);
   if (!start.ok()) return start.status();
-  return WriteScenario(*start, protocol.vocabulary(), "");
+  return PlayedStart{WriteScenario(*start, source.protocol().vocabulary(), ""), whole->made.remark,
+                     whole->stale};
 }
 
 std::vector<std::string> NotesOn(const scenario::Scenario& start) {
@@ -82,24 +73,25 @@ std::vector<std::string> NotesOn(const scenario::Scenario& start) {
 absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
                                       const ProtocolRegistry& protocols,
                                       const RunChoices& choices) {
-  const auto run = ReadStart(paths);
-  if (!run.ok()) return run.status();
-  const auto protocol = ProtocolOf(*run, protocols);
-  if (!protocol.ok()) return protocol.status();
+  const auto source = ReadStart(paths, protocols);
+  if (!source.ok()) return source.status();
+  const ProtocolDriver& protocol = (*source)->protocol();
   const auto called =
-      RunExecutor(ChildLimits())
-          .Call([&] { return internal::ResultText(TextOfStart(*run, **protocol, choices)); }, {});
+      RunExecutor(internal::LimitsFor((*source)->check(), ChildLimits()))
+          .Call([&] { return internal::ResultText(PlayStart(**source, choices)); }, {});
   if (!called.ok()) return called.status();
   if (called->death.has_value())
     return absl::InvalidArgumentError(called->death->AsFatalStep(1).summary);
-  const auto text = internal::ReadResult<std::string>(called->value);
-  if (!text.ok()) return text.status();
-  auto start = ParseScenario(*text, (*protocol)->vocabulary());
+  const auto played = internal::ReadResult<PlayedStart>(called->value);
+  if (!played.ok()) return played.status();
+  auto start = ParseScenario(played->scenario, protocol.vocabulary());
   if (!start.ok()) return start.status();
-  auto runs = internal::OpenContinued(**protocol, *start, choices);
+  auto runs = internal::OpenContinued(protocol, *start, choices, played->stale);
   if (!runs.ok()) return runs.status();
-  return StartFile{*std::move(runs), start->defect, std::to_string(SubKey(0, *text)),
-                   NotesOn(*start)};
+  std::vector<std::string> notes = NotesOn(*start);
+  if (!played->remark.empty()) notes.push_back(paths[0] + ": " + played->remark);
+  return StartFile{*std::move(runs), start->defect, std::to_string(SubKey(0, played->scenario)),
+                   std::move(notes), (*source)->check()};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
 
@@ -15,7 +16,8 @@ struct StartFile {
   std::unique_ptr<SeededRuns> runs;  // that go on from it
   std::string defect;
   std::string digest;              // of the scenario
-  std::vector<std::string> notes;  // on steps that would outlast it
+  std::vector<std::string> notes;  // on how it differs now, and on steps that would outlast it
+  internal::StoredCheck check;
 };
 
 // `paths` are one scenario or trace, or the folders with the records of a cluster.

@@ -10,8 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/files/files.h"
@@ -20,6 +18,7 @@
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/ineffective_steps.h"
 #include "stampede/hunt/process/debuggers.h"
+#include "stampede/hunt/process/limits.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/regression/regression.h"
@@ -60,24 +59,6 @@ bool HasLostItsExam(scenario::Scenario scenario) {
 // Flexible scenarios and saved findings may skip steps.
 bool MustHaveEffects(const scenario::Scenario& scenario) {
   return !scenario.flexible.has_value() && !scenario.finding.has_value();
-}
-
-// Deleting a planted defect is one way to fix it. The others of a list stay planted. Returns a
-// note.
-std::string DropDeletedDefects(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
-  if (!scenario.finding.has_value() || !scenario.expect.violation.empty()) return "";
-  std::vector<std::string> kept;
-  std::vector<std::string> deleted;
-  for (const auto& piece : absl::StrSplit(scenario.defect, ',', absl::SkipEmpty())) {
-    const std::string name(piece);
-    const bool exists = std::ranges::count(protocol.defects(), name, &DefectInfo::name) > 0;
-    (exists ? kept : deleted).push_back(name);
-  }
-  if (deleted.empty()) return "";
-  scenario.defect = absl::StrJoin(kept, ",");
-  return "The defect '" + absl::StrJoin(deleted, ",") +
-         "' no longer exists, so this ran without it. You can remove " +
-         (kept.empty() ? "the key." : "it from the key.");
 }
 
 std::string NoteOnKernel(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
@@ -226,7 +207,9 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
     result.warnings.push_back("Old failure, which the baseline has too, in " +
                               Counted(runs, "run", "runs") + " of the search: " + signature);
   }
-  if (!rechecked.warning.empty()) result.warnings.push_back(rechecked.warning);
+  for (const std::string& text : {rechecked.warning, rechecked.doubt}) {
+    if (!text.empty()) result.warnings.push_back(text);
+  }
   if (rechecked.stale.empty()) return;
   if (ran.run.violation.has_value() || !ran.stuck.empty()) {
     result.warnings.push_back("The file is stale. " + rechecked.stale);
@@ -252,10 +235,9 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   const Vocabulary vocabulary = protocol.vocabulary();
   auto scenario = ParseScenario(text, vocabulary);
   if (!scenario.ok()) return scenario.status();
-  internal::SetAsideUnknownInvariants(protocol, *scenario);
   result.title = scenario->title;
   result.expected_violation = scenario->expect.violation;
-  const std::string of_defect = DropDeletedDefects(protocol, *scenario);
+  const std::string of_defect = internal::FitToProtocol(protocol, *scenario);
   const bool must_have_effects = MustHaveEffects(*scenario);
   const std::string of_kernel = NoteOnKernel(protocol, *scenario);
   const bool replays_search = search->run != 0;
@@ -401,13 +383,13 @@ class FileInChild {
     auto child = ChildProcess::Start(
         [&](int out) {
           SetFatalSteps(fatal_steps_);
-          LimitMemoryGrowth(options_.limits.memory);
+          LimitMemoryGrowth(limits_.memory);
           ScenarioFileResult result;
           result.file = result_.file;
           RunRead(text_, protocols_, options_.trace, result);
           WriteToPipe(out, JsonLine(ToJson(result)));
         },
-        options_.limits, ChildProcess::StandardError::kKept);
+        limits_, ChildProcess::StandardError::kKept);
     if (child.ok()) {
       child_ = *std::move(child);
       runs_ = 0;
@@ -438,6 +420,8 @@ class FileInChild {
   const absl::StatusOr<std::string> text_;
   const ProtocolRegistry& protocols_;
   const ScenarioRunOptions& options_;
+  const ChildLimits limits_ =
+      internal::LimitsFor(internal::CheckOfFile(text_.value_or("")), options_.limits);
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();

@@ -11,6 +11,7 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
+#include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
@@ -106,9 +107,13 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
+    verdict.doubt = rechecked.doubt;
     return verdict;
   };
-  const auto called = RunExecutor(limits).Call([&] { return internal::ResultText(recheck()); });
+  const auto called =
+      RunExecutor(internal::LimitsFor(internal::CheckOf(scenario), limits)).Call([&] {
+        return internal::ResultText(recheck());
+      });
   if (!called.ok()) return called.status();
   if (!called->death.has_value()) return internal::ReadResult<CorpusVerdict>(called->value);
   if (called->death->from_outside)
@@ -227,7 +232,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   const auto trace = ReadFile(folder + "/" + kTraceFile);
   if (!trace.ok()) return verdict;
   CallOptions options;
-  options.limits = limits;
+  options.limits = internal::LimitsFor(internal::CheckOfFile(*trace), limits);
   const auto called = CallInChild(
       [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace, is_old)); }, options);
   if (!called.ok()) return verdict;
@@ -271,6 +276,8 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
     return text +
            (verdict.violation.empty() ? "" : "now violates " + verdict.violation + ", and ") +
            stale;
+  if (!verdict.doubt.empty() && verdict.violation.empty())
+    return text + "may not be fixed. " + verdict.doubt;
   text += verdict.violation.empty() ? "no longer fails" : "now violates " + verdict.violation;
   if (verdict.idle > 0) {
     text += "; " + std::to_string(verdict.idle) + " of the " + std::to_string(entry.actions) +
@@ -310,9 +317,11 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     }
     return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
   };
-  const auto called = RunExecutor(limits).CallTrying(
-      [&](const RunExecutor& variants) { return internal::ResultText(shorten(variants)); }, {},
-      IsFatal(entry.invariant));
+  const auto called =
+      RunExecutor(internal::LimitsFor(internal::CheckOf(*scenario), limits))
+          .CallTrying(
+              [&](const RunExecutor& variants) { return internal::ResultText(shorten(variants)); },
+              {}, IsFatal(entry.invariant));
   if (!called.ok()) return called.status();
   if (called->death.has_value()) {
     return absl::InternalError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);

@@ -69,13 +69,18 @@ struct CorpusVerdict {
   std::string failing_run = {};  // of the search, if only that fails: see Rechecked
   bool is_of_trace = false;      // the scenario has not failed, so the trace was replayed
   bool is_old = false;           // a baseline has its failure too
+  std::string doubt = {};        // why it may pass with its bug: see Rechecked
   STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale,
-                  failing_run, is_of_trace, is_old)
+                  failing_run, is_of_trace, is_old, doubt)
+
+  // Whether the entry was run with what found it, so that a pass means something.
+  bool is_conclusive() const { return error.empty() && stale.empty() && doubt.empty(); }
 };
 // Updates an entry from the run in which it still fails. It is called in a child.
 using EntryUpdate = void (*)(const ProtocolDriver&, const scenario::Scenario& failing,
                              const Violation&, CorpusEntry&);
-// Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children.
+// Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children,
+// with the entry's own limits in place of defaults in `limits`.
 // With `searches`, also searches near the scenario, as `run --search near` does.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits,

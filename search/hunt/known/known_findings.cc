@@ -64,8 +64,8 @@ absl::Status KnownFindings::Run(const ChildLimits& limits, const std::atomic<boo
       results_.failing.push_back(
           {entry.id, ShowVerdict(verdict), is_allowed || verdict.is_old, verdict.is_old});
     }
-    if ((verdict.is_of_trace || !StillFails(verdict)) && verdict.error.empty() &&
-        verdict.stale.empty() && entry.fixed.empty())
+    if ((verdict.is_of_trace || !StillFails(verdict)) && verdict.is_conclusive() &&
+        entry.fixed.empty())
       unwritten_.Update(MarkAsFixed(setup_.corpus, entry));
     on_verdict(verdict);
   }

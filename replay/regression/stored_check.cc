@@ -1,0 +1,111 @@
+#include "stampede/replay/regression/stored_check.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "stampede/core/json.h"
+#include "stampede/core/run_position.h"
+#include "stampede/replay/same_finding.h"
+#include "stampede/replay/trace.h"
+#include "stampede/scenarios/internal/finding_json.h"
+#include "stampede/sim/guarantee_table.h"
+
+namespace stampede::internal {
+namespace {
+
+// The option whose limit the check is; null for an invariant.
+const char* LimitBehind(const StoredCheck& check) {
+  if (check.invariant == kHangName) return "--step-timeout";
+  return check.invariant == kMemoryName ? "--memory" : nullptr;
+}
+
+}  // namespace
+
+StoredCheck CheckOf(const scenario::Scenario& scenario) {
+  // The expectation of a hand-written file may be an assertion, and does not say so.
+  const auto& finding = scenario.finding;
+  return {.invariant = finding.has_value() ? finding->violation : scenario.expect.violation,
+          .kind = scenario.expect.kind,
+          .is_assertion = !finding.has_value() || finding->is_assertion,
+          .guarantees = scenario.guarantees,
+          .limits = scenario.limits};
+}
+
+StoredCheck CheckOf(const Violation& violation, std::optional<std::vector<Guarantee>> guarantees,
+                    std::optional<StoredLimits> limits) {
+  return {violation.invariant, violation.kind,
+          violation.kind == kAssertionKind || IsClaim(violation), std::move(guarantees), limits};
+}
+
+StoredCheck CheckOfFile(std::string_view text) {
+  if (TraceProtocol(text).ok()) {
+    const std::optional<TracedFailure> failure = FailureOfTrace(text);
+    if (!failure.has_value()) return {};
+    return CheckOf(failure->violation, failure->guarantees, failure->limits);
+  }
+  // The steps need a protocol's vocabulary, but these keys do not.
+  const Json json = ParseJson(text, /*comments=*/true).value_or(Json());
+  ObjectReader fields(json, "");
+  scenario::Scenario scenario;
+  ReadFinding(fields, scenario);
+  return CheckOf(scenario);
+}
+
+bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check) {
+  // Any protocol can violate these.
+  constexpr std::array<std::string_view, 7> kBuiltIn = {
+      "", "exception", "exit", "wire-protocol", kLivelockName, kStormName, kScenarioName};
+  const std::string& name = check.invariant;
+  return !check.is_assertion && !IsFatal(name) && std::ranges::count(kBuiltIn, name) == 0 &&
+         std::ranges::count(protocol.invariants(), name, &InvariantInfo::name) == 0;
+}
+
+std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check) {
+  if (HasLostInvariant(protocol, check))
+    return "It violated " + check.invariant + ", but the protocol no longer has that invariant.";
+  for (const Guarantee one : check.guarantees.value_or(std::vector<Guarantee>())) {
+    if (!protocol.guarantees().Contradicts(one)) continue;
+    return "It needs the guarantee " + std::string(EnumName(one)) +
+           ", but the program now declares the opposite. If that is right, remove the file.";
+  }
+  const char* option = LimitBehind(check);
+  const std::optional<ProcessLimits>& limits = LimitsOfThisProcess();
+  if (option == nullptr || !check.limits.has_value() ||
+      (limits.has_value() && (limits->holds_memory || check.invariant != kMemoryName)))
+    return "";
+  return absl::StrCat("It exceeded ", option,
+                      limits.has_value()
+                          ? ", which a build with a sanitizer cannot enforce."
+                          : ", which only a child process has. Run it without --in-process, "
+                            "from a program without other threads.");
+}
+
+OlderFileDoubt DoubtOlderFile(
+    const ProtocolDriver& protocol, const StoredCheck& check,
+    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat) {
+  if (const char* option = LimitBehind(check); option != nullptr && !check.limits.has_value()) {
+    const StoredLimits chosen = LimitsOfThisProcess().value_or(ProcessLimits()).chosen;
+    if (check.invariant == kHangName ? chosen.step_timeout.has_value() : chosen.memory.has_value())
+      return {};
+    return {absl::StrCat("It exceeded ", option,
+                         ", but does not store that limit. If its hunt had that option, pass it "
+                         "again."),
+            std::nullopt};
+  }
+  if (check.guarantees.has_value()) return {};
+  const Guarantees declared = protocol.guarantees();
+  for (const Guarantee one : GuaranteesBehind(check.invariant, check.kind)) {
+    if (declared.Has(one) || declared.Contradicts(one)) continue;
+    std::optional<Violation> violation = repeat(one);
+    if (!violation.has_value() || violation->invariant != check.invariant) continue;
+    return {absl::StrCat("It violates ", check.invariant, " only with the guarantee ",
+                         std::string(EnumName(one)),
+                         ", which the program does not declare. Declare it if it is true."),
+            std::move(violation)};
+  }
+  return {};
+}
+
+}  // namespace stampede::internal

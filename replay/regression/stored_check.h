@@ -1,0 +1,50 @@
+// What found a stored failure: its check, the guarantees behind that check, and the hunt's limits.
+// Whatever repeats the failure turns them on again. A run without them proves nothing.
+#ifndef STAMPEDE_REPLAY_REGRESSION_STORED_CHECK_H_
+#define STAMPEDE_REPLAY_REGRESSION_STORED_CHECK_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/scenarios/stored_limits.h"
+
+namespace stampede::internal {
+
+struct StoredCheck {
+  std::string invariant = {};  // empty: no failure is stored
+  std::string kind = {};       // empty: not known
+  bool is_assertion = false;   // `invariant` may be none of the protocol's list
+  // Files of earlier releases have neither.
+  std::optional<std::vector<Guarantee>> guarantees = {};
+  std::optional<StoredLimits> limits = {};
+};
+
+StoredCheck CheckOf(const scenario::Scenario& scenario);
+StoredCheck CheckOf(const Violation& violation, std::optional<std::vector<Guarantee>> guarantees,
+                    std::optional<StoredLimits> limits = {});
+// Of the text of a trace or a scenario. Finds no failure in an invalid file.
+StoredCheck CheckOfFile(std::string_view text);
+
+// Whether the protocol no longer has the invariant.
+bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check);
+// Why a run in this process cannot violate the check, and what to do; "" if it can.
+std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check);
+
+// A file of an earlier release names only its invariant, so a run of it may pass for the wrong
+// reason.
+struct OlderFileDoubt {
+  std::string text;                    // names the guarantee or the limit; empty: no doubt
+  std::optional<Violation> violation;  // that only an undeclared guarantee shows
+};
+// Call this for a run that has passed. `repeat` makes it again with one more guarantee.
+OlderFileDoubt DoubtOlderFile(
+    const ProtocolDriver& protocol, const StoredCheck& check,
+    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat);
+
+}  // namespace stampede::internal
+
+#endif  // STAMPEDE_REPLAY_REGRESSION_STORED_CHECK_H_

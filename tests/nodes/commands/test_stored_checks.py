@@ -1,0 +1,155 @@
+"""A stored failure that cannot be checked again says so. test_failure_matrix.py has the others."""
+
+import json
+import shlex
+import sys
+
+import pytest
+from conftest import hunt, python, stampede
+
+NODE = """
+import sys
+import stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.term = 0
+        self.env.set_timer("tick", 0.05)
+
+    def on_timer(self, timer):
+        self.term += -1 if "falls" in sys.argv and self.term == 2 else 1
+        if "grows" in sys.argv:
+            bytes(b"x" * (200 << 20))
+        self.env.report(term=self.term)
+        self.env.broadcast("Beat", {})
+        self.env.set_timer("tick", 0.05)
+
+    def on_message(self, message):
+        pass
+
+stampede.serve(
+    Node, name="t", messages=["Beat"], timers=["tick"], progress="whole-network",
+    checks=["election-safety"] if "unchecked" in sys.argv else ["durable-term"],
+    guarantees=[word for word in sys.argv if "terms" in word and "/" not in word],
+    faults=stampede.Faults(crashes=0, restarts=False),
+)
+"""
+
+
+class Project:
+    """Hunts once, and keeps the finding as a test, a trace and a corpus entry."""
+
+    def __init__(self, folder, node, *options):
+        self.folder = folder
+        code, said = hunt(node, "--corpus=corpus", "-o", "found", *options, cwd=folder, runs=300)
+        assert code == 1, said
+        [self.story] = folder.glob("corpus/*/*/story.json")
+        [self.trace] = folder.glob("found/groups/*/story.trace.jsonl")
+        self.test = folder / "scenarios/test.json"
+        assert self.do(node, "save", self.story, "--name=test")[0] == 0
+
+    def do(self, node, *words):
+        return stampede(*words, node=node, cwd=self.folder)
+
+    def edit(self, change):
+        for file in (self.story, self.test):
+            scenario = json.loads(file.read_text())
+            change(scenario)
+            file.write_text(json.dumps(scenario))
+
+    def survives_pruning(self, node):
+        said = self.do(node, "corpus", "prune", "corpus")[1]
+        assert "no longer fails" not in said or not self.story.exists(), said
+        return self.story.exists()
+
+
+@pytest.fixture
+def node(tmp_path):
+    (tmp_path / "node.py").write_text(NODE)
+    return lambda *words: shlex.join([sys.executable, "node.py", *words])
+
+
+def test_an_older_file_that_fails_only_with_a_guarantee_is_stale(tmp_path, node):
+    project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
+    project.edit(lambda scenario: scenario.pop("guarantees"))
+    (project.story.parent / "story.trace.jsonl.zst").unlink()
+    for words in (["run"], ["replay"], ["hunt", "--runs=2", "--faults=none"]):
+        code, said = project.do(node("falls"), *words, project.test)
+        assert code == 4 and "only with the guarantee monotonic-terms" in said, said
+    assert project.survives_pruning(node("falls"))
+
+    assert project.do(node(), "run", project.test, "--search=none")[0] == 0
+    project.edit(lambda scenario: scenario.update(guarantees=[]))
+    assert project.do(node("falls"), "run", project.test, "--search=none")[0] == 0
+    assert not project.survives_pruning(node("falls"))
+
+
+def test_an_older_file_of_another_failure_passes_but_names_the_guarantee(tmp_path, node):
+    project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
+    project.edit(lambda scenario: scenario.pop("guarantees"))
+    project.edit(lambda scenario: scenario.update(title="durable-term: r0 starts again in term 0"))
+    (project.story.parent / "story.trace.jsonl.zst").unlink()
+    code, said = project.do(node("falls"), "run", project.test, "--search=none")
+    assert code == 0 and "warning" in said and "monotonic-terms" in said, said
+    assert project.survives_pruning(node("falls"))
+
+
+@pytest.mark.parametrize(
+    ("defect", "guarantee"),
+    [("never-flushes", "lone-requests"), ("one-node-is-stuck", "every-node-responds")],
+)
+def test_a_guarantee_of_the_post_recovery_check_is_turned_on_again(tmp_path, defect, guarantee):
+    options = ["--replicas=3", "--faults=drop", "--defect", defect]
+    project = Project(tmp_path, python("assumes.py", "batches", guarantee), *options)
+    for words in (["run", project.test], ["replay", project.trace], ["rerun", "found"]):
+        code, said = project.do(python("assumes.py", "batches"), *words)
+        assert code == 1 and f"checks the guarantee {guarantee}" in said, said
+
+
+@pytest.mark.parametrize("edit", ["unchecked", "terms-restart-with-epochs"])
+def test_a_check_that_cannot_be_turned_on_makes_every_form_stale(tmp_path, node, edit):
+    declared = ["monotonic-terms", "terms-span-epochs"]
+    project = Project(tmp_path, node("falls", *declared), "--replicas=2")
+    for words in (
+        ["run", project.test, "--search=none"],
+        ["replay", project.story, "--search=none"],
+        ["replay", project.trace, "--tolerant"],
+        ["rerun", "found"],
+    ):
+        code, said = project.do(node(edit), *words)
+        assert code == 4 and "stale" in said, said
+    assert project.survives_pruning(node(edit))
+
+
+def test_a_limit_cannot_be_lost(tmp_path, node):
+    project = Project(tmp_path, node("grows"), "--replicas=1", "--memory=100M")
+    run = ["run", project.test, "--search=none"]
+    assert project.do(node("grows"), *run, "--memory=8G")[0] == 1
+    code, said = project.do(node("grows"), *run, "--in-process")
+    assert code == 4 and "only a child process" in said, said
+
+    project.edit(lambda scenario: scenario.pop("limits"))
+    (project.story.parent / "story.trace.jsonl.zst").unlink()
+    code, said = project.do(node(), *run)
+    assert code == 0 and "does not store that limit" in said, said
+    assert project.survives_pruning(node())
+
+
+@pytest.mark.parametrize(
+    ("kind", "steps"),
+    [
+        ("answers", [{"invoke": "get x", "answers": "2"}, {"until": "clients done"}]),
+        ("never", [{"never": "r0 is primary"}, {"run": "10ms"}]),
+        ("until", [{"until": "r1 is primary", "within": "10ms"}]),
+        ("check", [{"run": "10ms"}, {"check": "r1 is primary"}]),
+        ("step", [{"run": "10ms"}, {"restart": "r1"}]),
+    ],
+)
+def test_a_failed_step_is_a_violation_with_a_kind(tmp_path, kind, steps):
+    scenario = {"version": 3, "protocol": "vsr", "steps": steps, "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario, indent=1))
+    assert stampede("run", "s.json", "--trace=s.jsonl", cwd=tmp_path)[0] == 1
+    violation = json.loads((tmp_path / "s.jsonl").read_text().splitlines()[-2])["violation"]
+    assert (violation["invariant"], violation["kind"]) == ("scenario", kind)
+    code, said = stampede("replay", "s.jsonl", cwd=tmp_path)
+    assert code == 1 and violation["summary"] in said and "Every step matches" in said, said
