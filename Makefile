@@ -162,7 +162,7 @@ test-nodes test-nodes-all: configure
 	@tools/install-dependencies.sh nodes
 	@tools/install-dependencies.sh postgresql
 	@[[ -z $$STAMPEDE_NIGHT ]] || tools/install-dependencies.sh servers
-	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede
+	@cmake --build --preset $(PRESET) -j $(JOBS) --target stampede beats
 	STAMPEDE=$(CURDIR)/build/$(PRESET)/cli/stampede PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -m pytest -q \
 	  -p no:cacheprovider -n $(JOBS) --dist loadgroup --junitxml $(REPORT) $(NODE_TESTS)
 	@$(CHECK_SKIPS)

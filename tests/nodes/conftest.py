@@ -41,9 +41,10 @@ def from_conda_forge(program, package):
     return prefix / "bin" / program
 
 
-def stampede(*words, node=None, cwd=None, stdin="", env=None):
+def stampede(*words, node=None, cwd=None, stdin="", env=None, program=None):
     """Returns the exit code, and all that the command printed."""
-    command = [os.environ["STAMPEDE"], *map(str, words), *(["--node", node] if node else [])]
+    program = program or os.environ["STAMPEDE"]
+    command = [program, *map(str, words), *(["--node", node] if node else [])]
     done = subprocess.run(
         command,
         cwd=cwd,
