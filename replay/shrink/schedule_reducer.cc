@@ -526,6 +526,10 @@ class ScheduleReducer {
   // violation, unless the violation disappears without them.
   bool Restrict(std::vector<bool>& keep) {
     if (!Fails(keep)) return false;
+    if (options_.on_shorter && done_.size() < fewest_events_) {
+      fewest_events_ = done_.size();
+      options_.on_shorter(Written(Leaps::kJump));
+    }
     std::vector<bool> done(keep.size(), false);
     for (const Done& what : done_) done[what.event] = true;
     if (done != keep && Fails(done)) keep = std::move(done);
@@ -692,6 +696,7 @@ class ScheduleReducer {
   bool keeps_entropy_ = true;  // steps get their recorded random bits; else those from the salt
   std::vector<scenario::Action> ending_;  // for liveness: the actions after the events
   std::vector<Done> done_;
+  std::size_t fewest_events_ = std::numeric_limits<std::size_t>::max();  // see on_shorter
   CrashIn crash_in_;                            // the crash point, if the next event is a crash
   std::size_t current_ = ScheduleEvent::kBoot;  // the event being executed
   absl::flat_hash_map<std::uint16_t, std::size_t> steps_in_current_;  // its steps so far, by node

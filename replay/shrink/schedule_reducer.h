@@ -18,6 +18,8 @@ struct ScheduleOptions {
   bool is_thorough = true;
   // Optional. Refuses a schedule although it fails alike.
   std::function<bool(const scenario::Scenario&, const Violation&)> refuses = {};
+  // Optional. Gets each schedule with fewer events than all before, which the caller must check.
+  std::function<void(scenario::Scenario)> on_shorter = {};
 };
 
 // Like ProtocolDriver::Schedule(), but looks for a schedule that the guard admits. The caller must

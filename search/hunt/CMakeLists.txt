@@ -24,7 +24,7 @@ stampede_library(hunt
     folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
     internal/evidence.h internal/hunt_cases.h internal/sabotage_audit.h internal/stored_verdict.h
     process/child_process.h process/helpers.h process/machine.h process/processor_time.h process/run_executor.h
-    process/line_counts.h
+    process/handover.h process/line_counts.h
     process/debuggers.h process/scenario_in_child.h process/shared_memory.h process/system_process.h process/usable_machine.h
     runs/demands.h runs/determinism.h runs/hunt.h runs/hunt_job.h runs/hunt_summary.h runs/idle_choices.h
     runs/process_hunt.h runs/profiles.h runs/run_ranges.h runs/second_opinion.h runs/second_process.h
@@ -58,6 +58,6 @@ stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume)|
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
     findings/overview_test.cc findings/reading_cost_test.cc ../../replay/failure_site_test.cc
-    process/usable_machine_test.cc DEPENDS stampede::hunt
+    process/handover_test.cc process/usable_machine_test.cc DEPENDS stampede::hunt
   LONG_CASES
     ScoreboardFile.OfTooManyHuntsIsRefused)

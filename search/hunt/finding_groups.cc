@@ -26,6 +26,7 @@ FindingReportOptions FindingGroups::OptionsFor(const Finding& finding) const {
   if (setup_.folder == nullptr) return options;
   options.folder = setup_.folder->DraftOf(finding.run);
   options.file_name = kStoryName;
+  if (current_.has_value() && current_->run == finding.run) options.handover = handover_.get();
   return options;
 }
 
@@ -38,6 +39,7 @@ void FindingGroups::Tick() {
   if (IsReporting() || waiting_.empty()) return;
   current_ = std::move(waiting_.front());
   waiting_.pop_front();
+  handover_ = std::make_unique<internal::Handover>();
   FindingReportOptions options = OptionsFor(*current_);
   if (options.shrink.has_value()) options.shrink->progress = {};
   auto child = ChildProcess::Start(
@@ -63,7 +65,11 @@ bool FindingGroups::IsReporting() {
 
 void FindingGroups::Keep(FindingReport report) {
   report.signature = SignatureOfGroup(report);
-  if (setup_.folder != nullptr) {
+  // A resumed hunt shrinks a provisional scenario from the start, and may not have got as far.
+  const auto known = groups_.find(GroupId(report.signature));
+  const bool is_worse = report.interrupted && known != groups_.end() &&
+                        IsShorter(Record(known->second.report), Record(report));
+  if (setup_.folder != nullptr && !is_worse) {
     const auto group = setup_.folder->KeepStory(
         report, SignatureOf(*report.outcome.violation),
         setup_.options.recorded_command(report.outcome.seed), setup_.options.add_commands);
@@ -79,24 +85,21 @@ void FindingGroups::PutIntoGroup(FindingReport report) {
   const std::string id = GroupId(report.signature);
   reported_[report.run.value_or(0)] = id;
   const auto known = groups_.find(id);
-  if (known == groups_.end() || IsShorter(Record(report), Record(known->second.report))) {
+  if (known == groups_.end() || IsShorter(Record(report), Record(known->second.report)) ||
+      (known->second.report.interrupted && report.shortest)) {
     groups_[id] = {id, std::move(report)};
   }
 }
 
 absl::StatusOr<FindingReport> FindingGroups::Report(const Finding& finding,
                                                     const std::atomic<bool>& stop) {
-  // After an interrupt, report what finishes within 40 ms and only list the rest: `timeout` and
-  // schedulers kill a process that does not exit soon.
-  constexpr std::chrono::milliseconds kPatience{40};
-  const auto now = std::chrono::steady_clock::now();
-  if (stop.load() && !stopped_.has_value()) stopped_ = now;
-  const auto left = stopped_.has_value() ? *stopped_ + kPatience - now : kPatience;
-  if (left <= left.zero()) return absl::CancelledError("interrupted");
+  const FindingReportOptions options = OptionsFor(finding);
+  // `timeout` and schedulers kill a process that does not exit soon, so begin no further run.
+  if (stop.load() && options.handover != nullptr) return ReportOfInterrupted(*options.handover);
+  if (stop.load()) return absl::CancelledError("interrupted");
   CallOptions call;
   call.stop = [&stop] { return stop.load(); };
-  call.patience = std::chrono::duration_cast<std::chrono::milliseconds>(left);
-  return executor_.Report(finding, *setup_.driver, *setup_.runs, OptionsFor(finding), call);
+  return executor_.Report(finding, *setup_.driver, *setup_.runs, options, call);
 }
 
 // Whether the finding may come from another build, in which its run seed may mean another run.
@@ -142,7 +145,7 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
                                                             const std::atomic<bool>& stop) {
   waiting_.clear();
   // Kill the background report and redo it below at normal priority. On a busy machine it could
-  // starve, and there is no hunt left to slow down.
+  // starve, and there is no hunt left to slow down. What it has handed over stays.
   child_ = nullptr;
   Groups finished;
   std::vector<Violation> violations;

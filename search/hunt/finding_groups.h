@@ -3,7 +3,6 @@
 #define STAMPEDE_HUNT_FINDING_GROUPS_H_
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -59,8 +58,8 @@ class FindingGroups {
     absl::Status unwritten;  // the error of the first report that could not be stored
   };
   // After the hunt: reports the remaining findings. `findings` are all findings, sorted by run,
-  // including those from before a resume. After `stop`, the report in progress is cut short,
-  // reporting ends within about 40 ms, and the other findings are only listed.
+  // including those from before a resume. After `stop`, the report in progress keeps its shortest
+  // scenario so far, and the other findings are only listed.
   absl::StatusOr<Groups> Finish(const std::vector<Finding>& findings,
                                 const std::atomic<bool>& stop);
 
@@ -99,13 +98,13 @@ class FindingGroups {
   std::set<std::string> begun_;  // signatures of violations
   std::deque<Finding> waiting_;
   std::optional<Finding> current_;
+  std::unique_ptr<internal::Handover> handover_;  // of `current_`
   std::unique_ptr<ChildProcess> child_;
 
   Members reported_;
   Members stored_;                       // from before a resume, where signatures do not say so
   std::map<std::string, Group> groups_;  // by id
   absl::Status unwritten_;
-  std::optional<std::chrono::steady_clock::time_point> stopped_;
 };
 
 }  // namespace stampede

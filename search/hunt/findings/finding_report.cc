@@ -20,6 +20,32 @@
 namespace stampede {
 namespace {
 
+// Stores the result of shrinking the run that `command` replays. Makes no run.
+void AddScenarioOf(const ShrinkReport& shrunk, const ProtocolDriver& protocol,
+                   const std::string& command, FindingReport& report) {
+  const scenario::Scenario& shown = shrunk.test ? *shrunk.test : shrunk.shrunk.scenario;
+  report.mismatch = ReplayMismatch(report.outcome, shrunk.before);
+  report.scenario = ShrunkFile(shrunk, protocol, command);
+  // A finding that is known by its place has its violation's signature, however far it was shrunk.
+  report.provisional = shrunk.signature.empty() || shrunk.interrupted ||
+                       (shrunk.cut_short && !IsKnownByPlace(*report.outcome.violation));
+  report.actions = CountActions(shown);
+  report.last_events = shrunk.last_events;
+  report.is_small_plan = shrunk.is_small_plan;
+  if (!shrunk.violation.invariant.empty()) report.scenario_violation = shrunk.violation;
+  const ClusterLayout layout(protocol.vocabulary().roles, shown.groups, shown.replicas);
+  if (layout.is_declared()) report.node_name = layout.NameOf(report.shown_violation().node);
+  for (const scenario::Step& step : shown.steps) {
+    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
+    if (layout.is_declared())
+      report.scenario_steps.back() =
+          JsonLine(StepWithNames(*ParseJson(report.scenario_steps.back()), layout));
+    if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
+  }
+  report.shortest = shrunk.shrunk.finished;
+  report.interrupted = shrunk.interrupted;
+}
+
 // Shrinks `scenario`, the recording of the run that `command` replays. Stores the result, or the
 // reason for a failure, in `report`. Returns the timeline of the shrunk run.
 report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriver& protocol,
@@ -33,11 +59,7 @@ report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriv
     report.not_shrunk = std::string(shrunk.status().message());
     return {};
   }
-  report.mismatch = ReplayMismatch(report.outcome, shrunk->before);
-  report.scenario = ShrunkFile(*shrunk, protocol, command);
-  // A finding that is known by its place has its violation's signature, however far it was shrunk.
-  report.provisional = shrunk->signature.empty() ||
-                       (shrunk->cut_short && !IsKnownByPlace(*report.outcome.violation));
+  AddScenarioOf(*shrunk, protocol, command, report);
   if (!report.provisional && limits.rules != nullptr) {
     report.signature = shrunk->signature;
     report.story_signature = shrunk->story_signature;
@@ -45,26 +67,18 @@ report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriv
     report.path = shrunk->path;
     report.outline = shrunk->outline;
   }
-  report.actions = CountActions(shrunk->test ? *shrunk->test : shrunk->shrunk.scenario);
-  report.last_events = shrunk->last_events;
-  report.is_small_plan = shrunk->is_small_plan;
-  if (!shrunk->violation.invariant.empty()) report.scenario_violation = shrunk->violation;
-  const ClusterLayout layout(protocol.vocabulary().roles, shrunk->shrunk.scenario.groups,
-                             shrunk->shrunk.scenario.replicas);
-  if (layout.is_declared()) report.node_name = layout.NameOf(report.shown_violation().node);
-  for (const scenario::Step& step :
-       (shrunk->test ? *shrunk->test : shrunk->shrunk.scenario).steps) {
-    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
-    if (layout.is_declared())
-      report.scenario_steps.back() =
-          JsonLine(StepWithNames(*ParseJson(report.scenario_steps.back()), layout));
-    if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
-  }
-  report.shortest = shrunk->shrunk.finished;
   report.assumptions =
       internal::FindAssumptions(protocol, shrunk->shrunk.scenario, report.shown_violation(),
                                 /*is_shrunk=*/true, RunExecutor(limits.children));
   return {shrunk->timeline, shrunk->logs, ""};
+}
+
+void WriteScenarioFile(FindingReport& report) {
+  if (report.scenario_file.empty()) return;
+  const absl::Status status = WriteFile(report.scenario_file, report.scenario);
+  if (status.ok()) return;
+  report.not_written = std::string(status.message());
+  report.scenario_file.clear();
 }
 
 // Writes NAME.html and NAME.svg. For a run that ends its process, the page stops at the fatal step.
@@ -79,11 +93,9 @@ absl::Status WriteFindingPage(const std::string& name, const ProtocolDriver& pro
     return WriteFile(name + ".svg", page->picture);
   };
   CallOptions call;
-  call.stop = [] { return ChildStop().load(); };
   call.known_violation = report.outcome.violation->invariant;
   const auto called = executor.Call([&] { return std::string(write().message()); }, call);
   if (!called.ok()) return called.status();
-  if (called->stopped) return absl::CancelledError("interrupted");
   if (called->death.has_value()) {
     return absl::UnavailableError("the page: " + called->death->AsFatalStep(1).summary);
   }
@@ -200,6 +212,16 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
   report::ToldRun told;
   if (std::optional<ShrinkLimits> limits = options.shrink; limits.has_value()) {
     limits->found_by = runs.StrategyOf(seed);
+    if (options.handover != nullptr) {
+      limits->on_improvement = [&](const ShrinkReport& shrunk) {
+        FindingReport so_far = report;
+        AddScenarioOf(shrunk, protocol, outputs.command, so_far);
+        // Its scenario may show another failure, or the protocol may not be deterministic.
+        if (!so_far.mismatch.empty()) return;
+        if (writes) so_far.scenario_file = name + ".json";
+        options.handover->Offer(so_far.actions, internal::ResultText<FindingReport>(so_far));
+      };
+    }
     told = AddShrunk(scenario, protocol, *limits, outputs.command, report);
   }
   if (!report.mismatch.empty() && !is_fatal &&
@@ -222,21 +244,20 @@ absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const Protoc
     report.has_logs = writes && !file.empty();
   }
   report.SetTimeline(std::move(told));
-  if (writes && !report.scenario.empty()) {
-    report.scenario_file = name + ".json";
-    keep(report.scenario_file, WriteFile(report.scenario_file, report.scenario));
-  }
+  if (writes && !report.scenario.empty()) report.scenario_file = name + ".json";
+  WriteScenarioFile(report);
   if (!report.scenario_file.empty() && options.command_with) {
     const std::string file = std::filesystem::path(report.scenario_file).filename().string();
     report.page_commands = {
         {"Replay this run, from the file beside this page", options.command_with("replay " + file)},
         {"Step through it", options.command_with("debug " + file)}};
   }
-  // After an interrupt, skip the page: `stampede report` can make it from the trace.
-  if (!writes || ChildStop().load()) return report;
+  if (!writes) return report;
+  // Only the page is left, which `stampede report` can make from the trace.
+  if (options.handover != nullptr)
+    options.handover->Offer(0, internal::ResultText<FindingReport>(report));
   const auto written = WriteFindingPage(name, protocol, runs, outputs.command,
                                         RunExecutor(options.children), report);
-  if (absl::IsCancelled(written)) return report;
   report.page_file = name + ".html";
   keep(report.page_file, written);
   return report;
@@ -264,20 +285,31 @@ absl::StatusOr<FindingReport> ReadReport(const std::string& text) {
   return internal::ReadResult<FindingReport>(text);
 }
 
+absl::StatusOr<FindingReport> ReportOfInterrupted(const internal::Handover& handover) {
+  const std::optional<std::string> text = handover.Best();
+  if (!text.has_value()) return absl::CancelledError("interrupted");
+  auto report = ReadReport(*text);
+  if (report.ok()) WriteScenarioFile(*report);
+  return report;
+}
+
 absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
                                                    const ProtocolDriver& protocol,
                                                    const SeededRuns& runs,
                                                    const FindingReportOptions& options,
                                                    const CallOptions& call) {
+  const internal::Handover handover;
+  FindingReportOptions own = options;
+  if (own.handover == nullptr) own.handover = &handover;
   const auto called = RunExecutor(call.limits)
                           .CallTrying(
                               [&](const RunExecutor& variants) {
-                                return ReportInThisChild(finding, protocol, runs, options,
-                                                         call.limits, !variants.in_process());
+                                return ReportInThisChild(finding, protocol, runs, own, call.limits,
+                                                         !variants.in_process());
                               },
                               call, IsFatal(finding.outcome.violation->invariant));
   if (!called.ok()) return called.status();
-  if (called->stopped) return absl::CancelledError("interrupted");
+  if (called->stopped) return ReportOfInterrupted(*own.handover);
   if (!called->death.has_value()) return ReadReport(called->value);
   return ReportWithoutStory(
       finding, options,
@@ -303,6 +335,7 @@ Json FindingToJson(const FindingReport& report) {
   json["signature"] = report.signature;
   if (!report.assumptions.empty()) json["assumptions"] = report.assumptions;
   if (report.provisional) json["provisional"] = true;
+  if (report.interrupted) json["interrupted"] = true;
   if (!report.trace_file.empty()) json["trace_file"] = report.trace_file;
   if (!report.not_shrunk.empty()) json["not_shrunk"] = report.not_shrunk;
   if (!report.mismatch.empty()) json["mismatch"] = report.mismatch;

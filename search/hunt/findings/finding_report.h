@@ -15,6 +15,7 @@
 #include "stampede/hunt/findings/last_events.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/process/child_process.h"
+#include "stampede/hunt/process/handover.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/report/internal/timeline.h"
@@ -63,6 +64,7 @@ struct FindingReport {
   std::string mismatch = {};             // see ReplayMismatch()
   report::Timeline timeline = {};        // in place of `last_events`
   std::vector<std::string> assumptions = {};  // see FindAssumptions()
+  bool interrupted = false;  // `scenario` is the shortest at the time of an interrupt
 
   void SetTimeline(report::ToldRun told);
 
@@ -77,7 +79,7 @@ struct FindingReport {
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
                   asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, faults, path, outline, mismatch, timeline, assumptions)
+                  actions, faults, path, outline, mismatch, timeline, assumptions, interrupted)
   STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command)
 };
 
@@ -96,6 +98,8 @@ struct FindingReportOptions {
   std::function<std::string(const std::string& arguments)> command_with = nullptr;
   // Sets `shrunk_command` and `save_command` once the report's files are in place. May be null.
   std::function<void(FindingReport&)> add_commands = nullptr;
+  // Optional. Gets each report that an interrupt could leave, for ReportOfInterrupted().
+  const internal::Handover* handover = nullptr;
 };
 
 // Repeats the finding's run, shrinks it and writes its files. Returns a report even if shrinking or
@@ -113,9 +117,8 @@ FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOpti
                                  std::string why);
 
 // Like ReportFinding(), but in child processes, so it also works for runs that crash or hang. If
-// the child dies, the report says why. `call.stop` ends shrinking with the best result so far; if
-// that takes longer than `call.patience`, the result is a CancelledError. REQUIRES: this process
-// runs no other thread.
+// the child dies, the report says why. `call.stop` kills the child, and the result is then that of
+// ReportOfInterrupted(). REQUIRES: this process runs no other thread.
 absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
                                                    const ProtocolDriver& protocol,
                                                    const SeededRuns& runs,
@@ -128,6 +131,9 @@ std::string ReportInThisChild(const Finding& finding, const ProtocolDriver& prot
                               const SeededRuns& runs, const FindingReportOptions& options,
                               const ChildLimits& limits, bool in_children = false);
 absl::StatusOr<FindingReport> ReadReport(const std::string& text);
+// The last report that a killed child has handed over, whose scenario file this writes. Returns a
+// CancelledError if shrinking had not begun.
+absl::StatusOr<FindingReport> ReportOfInterrupted(const internal::Handover& handover);
 
 // The claim of the protocol's invariant of this name, or "".
 std::string RuleOf(const std::string& invariant, const ProtocolDriver& protocol);

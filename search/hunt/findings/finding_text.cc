@@ -90,9 +90,9 @@ void AddTimeline(const FindingReport& report, bool whole, const std::string& res
 void AddScenario(const FindingReport& report, bool whole, std::vector<TableLine>& out) {
   if (report.scenario.empty()) return;
   const Lines lines = ScenarioToPaste(report);
-  const char* how_short = report.shortest ? "the shortest found"
-                                          : "shrinking stopped at its limit, see --shrink-for and "
-                                            "--shrink-runs";
+  const char* how_short = "shrinking stopped at its limit, see --shrink-for and --shrink-runs";
+  if (report.shortest) how_short = "the shortest found";
+  if (report.interrupted) how_short = "the shortest so far: shrinking was interrupted";
   out.emplace_back();
   // Only a hunt's directory has both. Other files are temporary, and the reader of a CI log does
   // not have them.

@@ -27,11 +27,18 @@ ShrinkBudget ShrinkBudget::InChild() const {
   return own;
 }
 
-void ShrinkBudget::NoteScenario(const scenario::Scenario& scenario, bool has_failed) {
+void ShrinkBudget::NoteScenario(const scenario::Scenario& scenario) {
   events_ = Spent() + 2 * scenario.steps.size();
   ++runs;
-  if (has_failed) fewest_steps_ = std::min(fewest_steps_, scenario.steps.size());
   if (limits_.progress) limits_.progress(steps_before_, {runs, fewest_steps_});
+}
+
+std::uint64_t ShrinkBudget::WithoutCounting(const std::function<void()>& make_runs) {
+  const std::uint64_t before = Spent();
+  make_runs();
+  const std::uint64_t events = Spent() - before;
+  events_ = before;
+  return events;
 }
 
 // A hang takes a part of the --step-timeout.

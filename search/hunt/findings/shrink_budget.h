@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 
 #include "stampede/hunt/findings/shrink_within.h"
 
@@ -24,7 +25,11 @@ class ShrinkBudget {
   // Counts a run that a child has made. Those of this thread count by themselves.
   void NoteRunInChild(const RunOutcome& outcome);
   // Counts the work of a scenario's steps, and reports progress. Call it after its run.
-  void NoteScenario(const scenario::Scenario& scenario, bool has_failed);
+  void NoteScenario(const scenario::Scenario& scenario);
+  // Sets the number of lines that progress reports show.
+  void NoteShortest(const scenario::Scenario& scenario) { fewest_steps_ = scenario.steps.size(); }
+  // Makes runs that do not count towards the limit of events. Returns their events.
+  std::uint64_t WithoutCounting(const std::function<void()>& make_runs);
 
   void NoteProgress() { spent_at_progress_ = Spent(); }
 

@@ -74,15 +74,6 @@ std::optional<PassesResult> RunPassesInChild(internal::Shrinker& outer,
   return PassesResult{{*std::move(best), text->runs, text->finished}, text->is_small_plan};
 }
 
-// The end of a fault that was removed does nothing, but a file with it cannot be read.
-void RemoveLooseEnds(Scenario& scenario) {
-  const std::vector<scenario::Step> steps = scenario.steps;
-  std::erase_if(scenario.steps, [&steps](const scenario::Step& step) {
-    const auto* end = std::get_if<scenario::EndRule>(&step.action);
-    return end != nullptr && std::ranges::count(steps, end->name, &scenario::Step::name) == 0;
-  });
-}
-
 // Describes the result of shrinking: its form as a test, and the run of that test.
 class ShrinkReporter {
  public:
@@ -92,7 +83,7 @@ class ShrinkReporter {
     report_.shrunk = std::move(result.best);
     report_.is_small_plan = result.is_small_plan;
     report_.before = shrinker_.original_run();
-    RemoveLooseEnds(report_.shrunk.scenario);
+    internal::RemoveLooseEnds(report_.shrunk.scenario);
     RunOutcome outcome =
         shrinker_.RunInFull(report_.shrunk.scenario).value_or(ScenarioResult()).run;
     // With the shorter timeout of the variants, a step that is only slow looks like the hang.
@@ -221,9 +212,17 @@ class ShrinkReporter {
 
 }  // namespace
 
-absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
-                                          const ProtocolDriver& protocol,
+absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& given, const ProtocolDriver& protocol,
                                           const Scenario& scenario) {
+  const std::size_t actions_before = CountActions(scenario);
+  ShrinkLimits limits = given;
+  if (given.on_improvement) {
+    limits.on_improvement = [&](const ShrinkReport& improved) {
+      ShrinkReport report = improved;
+      report.actions_before = actions_before;
+      given.on_improvement(report);
+    };
+  }
   const internal::ShrinkPlan plan =
       limits.plan != nullptr ? *limits.plan : internal::ShrinkPlanOf(protocol);
   internal::ShrinkBudget budget(limits, plan, scenario.steps.size());
@@ -242,7 +241,8 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
     result = {shrinker.best(), shrinker.is_small_plan()};
   }
   ShrinkReport report = ShrinkReporter(shrinker).Report(*std::move(result));
-  report.actions_before = CountActions(scenario);
+  report.actions_before = actions_before;
+  report.interrupted = report.cut_short && limits.stop != nullptr && limits.stop->load();
   return report;
 }
 
@@ -257,6 +257,7 @@ std::string ShrunkFile(const ShrinkReport& report, const ProtocolDriver& protoco
                    " actions to " + std::to_string(CountActions(scenario)) + ".";
     if (report.is_small_plan)
       scenario.why += " It is a new run with some of its faults, and may show another bug.";
+    if (report.interrupted) scenario.why += " Shrinking was interrupted.";
   }
   return WriteScenario(scenario, protocol.vocabulary(), "");
 }

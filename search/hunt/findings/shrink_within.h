@@ -25,6 +25,7 @@ namespace internal {
 class Shrinker;
 class ShrinkRules;
 }  // namespace internal
+struct ShrinkReport;
 
 // With neither `time` nor `runs`, the limit is a number of events, which does not depend on the
 // machine's load. It also applies without `time` to a run that ends its process or never ends.
@@ -48,6 +49,10 @@ struct ShrinkLimits {
   // Optional. Whether a baseline fails alike in this variant, which then shows an old bug.
   std::function<bool(const scenario::Scenario&, const Violation&)> is_old = {};
   const internal::ShrinkPlan* plan = nullptr;  // null: that of the protocol's adapter
+  // Optional. Gets the report that an interrupt should leave: first for the given scenario, then
+  // for each shorter one that has failed alike. It has no `test` and no timeline, which take
+  // further runs. With `children` it may be called in a child process; see internal::Handover.
+  std::function<void(const ShrinkReport&)> on_improvement = {};
 };
 
 struct ShrinkReport {
@@ -77,6 +82,7 @@ struct ShrinkReport {
   std::vector<std::string> path;            // that of its FailureSite
   RunOutcome before;                        // of the scenario as it was given
   report::Timeline timeline;
+  bool interrupted = false;  // by `stop`; implies `cut_short`
 };
 
 // Runs the passes of the protocol's adapter (shrinker.h). At a limit, returns the best result so

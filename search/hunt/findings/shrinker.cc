@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/invariants/liveness.h"
@@ -13,6 +14,19 @@
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
+namespace {
+
+constexpr int kStepTimeoutDivisor = 20;  // for the variants of a hang
+
+}  // namespace
+
+void RemoveLooseEnds(scenario::Scenario& scenario) {
+  const std::vector<scenario::Step> steps = scenario.steps;
+  std::erase_if(scenario.steps, [&steps](const scenario::Step& step) {
+    const auto* end = std::get_if<scenario::EndRule>(&step.action);
+    return end != nullptr && std::ranges::count(steps, end->name, &scenario::Step::name) == 0;
+  });
+}
 
 absl::Status Shrinker::Begin(Scenario scenario) {
   if (scenario.finding.has_value()) scenario.finding->stuck_after.reset();
@@ -21,12 +35,14 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   if (!first->run.violation.has_value())
     return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
   original_run_ = first->run;
+  if (!is_of_other_run_) HandOver(scenario, original_run_);
   if (IsFatal(violation().invariant) || violation().invariant == kStormName) budget_.NoteDearRuns();
   // Of the variants of a run that hangs, many hang, too.
   if (auto shorter = executor_.children();
       shorter.has_value() && violation().invariant == kHangName) {
-    shorter->step_timeout = std::min(shorter->step_timeout,
-                                     std::max(plan_.min_step_timeout, shorter->step_timeout / 20));
+    shorter->step_timeout =
+        std::min(shorter->step_timeout,
+                 std::max(plan_.min_step_timeout, shorter->step_timeout / kStepTimeoutDivisor));
     executor_ = RunExecutor(shorter);
   }
   // A variant may never end, and one that is much longer is not better to read.
@@ -69,6 +85,7 @@ std::optional<Shrunk> Shrinker::ShrinkAnother(Scenario other, std::span<const Sh
   other.title = original_.title;
   other.why = original_.why;
   Shrinker shrinker(limits_, protocol_, plan_, budget_, inspects_);
+  shrinker.is_of_other_run_ = true;
   if (!shrinker.Begin(std::move(other)).ok() || !IsAlike(shrinker.original_run_))
     return std::nullopt;
   shrinker.RunPasses(passes);
@@ -95,8 +112,66 @@ ScenarioResult Shrinker::Judge(const Scenario& variant) {
   if (!IsAlike(result.run) || !guard_->KeepsPromise(variant) || !rules_->Admits(variant, *its))
     return {};
   if (limits_.is_old && limits_.is_old(variant, *its)) return {};
+  if (result.stuck.empty()) NoteFailing(variant, result.run);
   return result;
 }
+
+// --- Handing over --------------------------------------------------------------------------------
+
+void Shrinker::NoteFailing(const Scenario& variant, const RunOutcome& run) {
+  if (is_of_other_run_ || CountActions(variant) >= fewest_actions_) return;
+  // A shorter liveness bound or step timeout would also blame code that is only slow.
+  const bool is_impatient = waits() && variant.liveness_bound < original_.liveness_bound;
+  if (is_impatient || violation().invariant == kHangName) return NoteUnconfirmed(variant);
+  HandOver(variant, run);
+}
+
+void Shrinker::NoteUnconfirmed(Scenario variant) {
+  const std::size_t fewest = unconfirmed_ ? CountActions(*unconfirmed_) : fewest_actions_;
+  if (!limits_.on_improvement || CountActions(variant) >= fewest) return;
+  unconfirmed_ = waits() ? Patient(std::move(variant)) : std::move(variant);
+}
+
+// A run under the full limits may cost as much as many variants, so these runs are spaced to take a
+// small part of the time. They are not counted, so that they cannot change the result of shrinking.
+void Shrinker::ConfirmShortest() {
+  if (!unconfirmed_.has_value() || budget_.Spent() < next_confirmation_) return;
+  const Scenario variant = *std::exchange(unconfirmed_, std::nullopt);
+  const std::uint64_t events = budget_.WithoutCounting([&] {
+    if (!guard_->Admits(variant)) return;
+    RunOutputs outputs;
+    outputs.until_step = max_steps_;
+    const auto result = RunInFull(variant, outputs);
+    if (!result.ok() || !IsAlike(result->run) || !result->stuck.empty()) return;
+    if (!guard_->KeepsPromise(variant)) return;
+    if (limits_.is_old && limits_.is_old(variant, *result->run.violation)) return;
+    HandOver(variant, result->run);
+  });
+  constexpr std::uint64_t kSpacing = 5;
+  const std::uint64_t weight = violation().invariant == kHangName ? kStepTimeoutDivisor : 1;
+  next_confirmation_ = budget_.Spent() + kSpacing * weight * events;
+}
+
+void Shrinker::HandOver(Scenario scenario, const RunOutcome& run) {
+  fewest_actions_ = CountActions(scenario);
+  if (unconfirmed_ && CountActions(*unconfirmed_) >= fewest_actions_) unconfirmed_.reset();
+  RemoveLooseEnds(scenario);
+  budget_.NoteShortest(scenario);
+  if (!limits_.on_improvement) return;
+  scenario.expect.violation = run.violation->invariant;
+  ShrinkReport report;
+  report.shrunk = {std::move(scenario), budget_.runs};
+  report.seconds = budget_.elapsed();
+  report.cut_short = report.interrupted = true;
+  report.signature = SignatureOf(violation());
+  report.violation = *run.violation;
+  report.steps = run.steps;
+  report.is_small_plan = is_small_plan_;
+  report.before = original_run_;
+  limits_.on_improvement(report);
+}
+
+// --- Keeping the best ----------------------------------------------------------------------------
 
 Shrinker::Measured Shrinker::Measure(Shrunk shrunk) {
   const Scenario& scenario = shrunk.scenario;
@@ -155,6 +230,7 @@ bool Shrinker::Rewrite(Scenario variant) {
 
 bool Shrinker::TrySmallPlan(const Scenario& plan) {
   const auto own = std::exchange(guard_, guard_->WithFaultsOf(plan));
+  is_small_plan_ = true;  // if the plan fails, Rewrite() hands it over
   is_small_plan_ = Rewrite(plan);
   if (!is_small_plan_) guard_ = own;
   return is_small_plan_;
@@ -166,7 +242,7 @@ ScenarioResult Shrinker::RunVariant(const Scenario& variant, std::uint64_t max_s
   RunOutputs outputs;
   outputs.until_step = max_steps;
   auto result = RunWith(executor_, variant, outputs).value_or(ScenarioResult());
-  budget_.NoteScenario(variant, IsAlike(result.run));
+  budget_.NoteScenario(variant);
   return result;
 }
 
@@ -274,6 +350,7 @@ Shrunk Shrinker::ReduceWith(const Scenario& from, const Judgement& judge) {
   const auto judge_with_progress = [&](const Scenario& variant) {
     ScenarioResult result = judge(variant);
     if (IsAlike(result.run)) budget_.NoteProgress();
+    ConfirmShortest();
     return result;
   };
   budget_.NoteProgress();
@@ -290,8 +367,12 @@ std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_t
   options.identity = [this](const Violation& its) { return rules_->IdentityOf(its); };
   options.stop = [this] {
     ++budget_.runs;
-    return budget_.IsOver();
+    if (budget_.IsOver()) return true;
+    ConfirmShortest();
+    return false;
   };
+  if (limits_.on_improvement && !is_of_other_run_)
+    options.on_shorter = [this](Scenario schedule) { NoteUnconfirmed(std::move(schedule)); };
   options.is_thorough = is_thorough;
   options.refuses = limits_.is_old;
   auto schedule = GuardedSchedule(protocol_, quick.value_or(from), *guard_, options);

@@ -69,6 +69,9 @@ class ShrinkRules {
   virtual void Identify(ShrinkReport&) {}
 };
 
+// The end of a fault that was removed does nothing, but a file with it cannot be read.
+void RemoveLooseEnds(scenario::Scenario& scenario);
+
 // Shrinks one run.
 class Shrinker {
  public:
@@ -156,6 +159,10 @@ class Shrinker {
     ReadingCost cost;
   };
 
+  void NoteFailing(const Scenario& variant, const RunOutcome& run);
+  void NoteUnconfirmed(Scenario variant);
+  void ConfirmShortest();
+  void HandOver(Scenario scenario, const RunOutcome& run);
   Measured Measure(Shrunk shrunk);
   bool Keep(Measured candidate);
   Scenario WithAllAsSteps(const Scenario& scenario);
@@ -185,6 +192,12 @@ class Shrinker {
   Measured best_timed_;
   int confirmations_ = 0;
   bool is_small_plan_ = false;
+
+  // For ShrinkLimits::on_improvement.
+  bool is_of_other_run_ = false;         // see ShrinkAnother(), whose caller judges the result
+  std::size_t fewest_actions_ = 0;       // of the scenarios that were handed over
+  std::optional<Scenario> unconfirmed_;  // has fewer, but is not yet known to fail alike
+  std::uint64_t next_confirmation_ = 0;  // in spent events
 };
 
 }  // namespace stampede::internal
