@@ -37,6 +37,7 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
              (report->mismatch.empty() ? report->not_shrunk : report->mismatch));
     return run;
   }
+  if (report->interrupted) LogInfo("shrinking was interrupted, so this is the shortest run so far");
   return NamedRun{
       .name = run.name, .seed = {}, .text = std::move(report->scenario), .is_shrunk = true};
 }

@@ -10,7 +10,10 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/files/folders.h"
+#include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/findings/shrink_within.h"
+#include "stampede/hunt/process/handover.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/records/record_replay.h"
 #include "stampede/replay/regression/regression.h"
@@ -196,9 +199,38 @@ absl::StatusOr<FailingRun> AsScenario(const NamedRun& run, const ShrinkCommandOp
   return failing;
 }
 
-// Shrinks one run and returns an exit code. `variants` executes the candidate runs.
+// What shrinking has made of a run.
+struct ShrunkText {
+  std::string file;
+  std::string summary;
+  STAMPEDE_FIELDS(ShrunkText, file, summary)
+};
+
+ShrunkText TextOf(const ShrinkReport& report, const ProtocolDriver& protocol, const NamedRun& run) {
+  const char* ending = report.shrunk.finished ? "" : "; stopped early";
+  char summary[160];
+  std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
+                report.actions_before, CountActions(report.shrunk.scenario),
+                static_cast<unsigned long long>(report.shrunk.runs), report.seconds.count(),
+                report.interrupted ? "; shrinking was interrupted" : ending);
+  return {ShrunkFile(report, protocol, run.name), summary};
+}
+
+int WriteShrunk(const ShrunkText& shrunk, const NamedRun& run, const std::string& output,
+                const ShrinkCommandOptions& options) {
+  LogInfo((options.runs.size() == 1 ? "" : run.name + " -> " + output + ": ") + shrunk.summary);
+  if (output.empty()) {
+    std::cout << shrunk.file;
+  } else if (const auto status = WriteFile(output, shrunk.file); !status.ok()) {
+    return RefuseInput(status);
+  }
+  return kViolationFound;
+}
+
+// Shrinks one run and returns an exit code. `variants` executes the candidate runs. `handover` may
+// be null.
 int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
-           const Executor& variants) {
+           const Executor& variants, const internal::Handover* handover) {
   const auto failing = AsScenario(run, options);
   if (!failing.ok()) return RefuseInput(failing.status());
   // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A
@@ -217,6 +249,14 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
   if (run.seed.has_value()) limits.found_by = options.chosen->runs->StrategyOf(*run.seed);
+  if (handover != nullptr) {
+    limits.on_improvement = [&](const ShrinkReport& so_far) {
+      const RunOutcome& recorded = failing->recorded;
+      if (recorded.violation && !ReplayMismatch(recorded, so_far.before).empty()) return;
+      handover->Offer(CountActions(so_far.shrunk.scenario),
+                      internal::ResultText<ShrunkText>(TextOf(so_far, *failing->protocol, run)));
+    };
+  }
   const auto report = ShrinkWithin(limits, *failing->protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
@@ -229,47 +269,59 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
     if (!mismatch.empty() && !report.ok()) return kNondeterminism;
   }
   if (!report.ok()) return RefuseInput(report.status(), where);
-  const std::string file = ShrunkFile(*report, *failing->protocol, run.name);
-  if (options.saves) {
-    const auto test = ParseScenario(file, failing->protocol->vocabulary());
-    return test.ok() ? SaveTest(*test, *failing->protocol, options) : RefuseInput(test.status());
-  }
-  char summary[160];
-  std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
-                report->actions_before, CountActions(report->shrunk.scenario),
-                static_cast<unsigned long long>(report->shrunk.runs), report->seconds.count(),
-                report->shrunk.finished ? "" : "; stopped early");
-  LogInfo((where.empty() ? "" : where + " -> " + output + ": ") + summary);
-  if (output.empty()) {
-    std::cout << file;
-  } else if (const auto status = WriteFile(output, file); !status.ok()) {
-    return RefuseInput(status);
-  }
-  return kViolationFound;
+  const ShrunkText shrunk = TextOf(*report, *failing->protocol, run);
+  if (!options.saves) return WriteShrunk(shrunk, run, output, options);
+  if (report->interrupted && options.children.executor().in_process()) LogInfo(shrunk.summary);
+  const auto test = ParseScenario(shrunk.file, failing->protocol->vocabulary());
+  return test.ok() ? SaveTest(*test, *failing->protocol, options) : RefuseInput(test.status());
 }
 
-int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options) {
+// If an interrupt ends the child, sets `so_far` to what it has handed over. If `so_far` is null,
+// an interrupt only ends shrinking, and the child finishes its work.
+int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
+              std::optional<ShrunkText>* so_far) {
   const Executor executor = options.children.executor();
-  if (executor.in_process()) return Shrink(run, output, options, executor);
+  if (executor.in_process()) return Shrink(run, output, options, executor, nullptr);
   const std::atomic<bool>& interrupted = ListenForInterrupts();
   CallOptions call;
-  call.stop = [&] { return interrupted.load(); };
-  call.patience = std::chrono::seconds(2);
+  call.stop = [&] { return so_far != nullptr && interrupted.load(); };
   // First find out whether a step of the original run ends its process.
   auto fatal =
       executor.FatalStepsOf([&] { AsScenario(run, options).status().IgnoreError(); }, call);
   if (!fatal.ok()) return RefuseInput(fatal.status());
   call.fatal_steps = *std::move(fatal);
   call.error = ChildProcess::StandardError::kShared;
+  const internal::Handover handover;
   const auto shrink = [&](const Executor& variants) {
-    return CallPrinting([&] { return Shrink(run, output, options, variants); });
+    return CallPrinting([&] { return Shrink(run, output, options, variants, &handover); });
   };
   const auto called = executor.CallTrying(shrink, call, !call.fatal_steps.empty());
   if (!called.ok()) return RefuseInput(called.status());
-  if (called->stopped) return kWasInterrupted;
+  if (called->stopped) {
+    ProgressLine().Clear();
+    const auto best = internal::ReadResult<ShrunkText>(handover.Best().value_or(""));
+    if (best.ok()) *so_far = *best;
+    return kWasInterrupted;
+  }
   if (!called->death.has_value()) return PrintCalled(called->value);
   LogError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
   return kNondeterminism;
+}
+
+// After an interrupt, keeps the shortest scenario so far.
+int ShrinkAndKeep(const NamedRun& run, const std::string& output,
+                  const ShrinkCommandOptions& options) {
+  std::optional<ShrunkText> so_far;
+  const int exit_code = ShrinkRun(run, output, options, &so_far);
+  if (!so_far.has_value()) return exit_code;
+  if (!options.saves) return WriteShrunk(*so_far, run, output, options);
+  // Making a test takes a few more runs, which SIGTERM or another interrupt may cut off.
+  const auto folder = internal::MakeTemporaryFolder();
+  const std::string file = folder.value_or("") + "/story.json";
+  const bool is_kept = folder.ok() && WriteFile(file, so_far->file).ok();
+  LogInfo(so_far->summary + ". Saving the shortest scenario so far" +
+          (is_kept ? ", which is also in " + file : ""));
+  return ShrinkRun({.name = run.name, .seed = {}, .text = so_far->file}, output, options, nullptr);
 }
 
 int ShrinkRuns(const ShrinkCommandOptions& options) {
@@ -279,8 +331,8 @@ int ShrinkRuns(const ShrinkCommandOptions& options) {
     if (i > 0 && interrupted) return FirstOf(exit_code, kWasInterrupted);
     const std::string& output = options.outputs[i];
     const auto run = options.Read(options.runs[i]);
-    const int code =
-        run.ok() ? ShrinkRun(*run, output, options) : RefuseInput(run.status(), options.runs[i]);
+    const int code = run.ok() ? ShrinkAndKeep(*run, output, options)
+                              : RefuseInput(run.status(), options.runs[i]);
     exit_code = FirstOf(exit_code, code);
   }
   return exit_code;
