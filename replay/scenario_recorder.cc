@@ -39,7 +39,9 @@ void ScenarioRecorder::OnStep(const StepView& step) {
     for (Waiting& one : waiting_) {
       if (one.client == step.node) one.since = now_;
     }
-    if (step.node.is_client()) latest_[step.node] = {step.text->Operation()};
+    // A scenario's client asks again by itself if it gives up an operation from after healing.
+    latest_.erase(step.node);
+    if (!healed_at_.has_value()) latest_[step.node] = {step.text->Operation()};
   }
   if (healed_at_.has_value() && latest_.contains(step.node) &&
       std::ranges::count(step.effects, EffectKind::kGiveUp, &EffectView::kind) > 0)
@@ -301,8 +303,8 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
                         outcome.ending != Ending::kExcused && !ends_before_restart) ||
                        of_liveness || is_examined_;
   if (!settles || (no_progress && !is_examined_)) {
-    // The run has ended while these clients thought. Without a later operation they would ask
-    // again in the scenario, and sooner.
+    // The run has ended before these clients began their operation after healing. Without a later
+    // one they would retry the earlier one in the scenario, and sooner.
     for (const auto& [client, latest] : latest_) {
       if (!latest.is_given_up) continue;
       scenario.steps.push_back({"", "", scenario::AtTime{outcome.end + Microseconds(2)},

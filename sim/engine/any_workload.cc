@@ -7,6 +7,14 @@
 #include "stampede/core/keyed_random.h"
 
 namespace stampede {
+namespace {
+
+// The pause grows, so that a client that always gives up takes few steps until the bound.
+Duration PauseBeforeRetry(std::int64_t attempts) {
+  return Milliseconds(10 * attempts);
+}
+
+}  // namespace
 
 AnyWorkload::AnyWorkload() = default;
 AnyWorkload::AnyWorkload(const AnyWorkload&) = default;
@@ -89,9 +97,7 @@ bool AnyWorkload::BeginBurst(std::uint64_t step) {
 
 Time AnyWorkload::NextInvocation(std::uint16_t client, Time now) {
   if (clients_[client].question > 0) return std::max(now, question_at_);
-  // The pause grows, so that a client that always gives up takes few steps until the bound.
-  if (const std::int64_t again = clients_[client].asked_again)
-    return now + Milliseconds(10 * again);
+  if (const std::int64_t again = clients_[client].asked_again) return now + PauseBeforeRetry(again);
   if (scripted()) return now;
   const std::uint64_t draw =
       Draw(think_key_, std::uint64_t{client} << 48 | clients_[client].invoked);
@@ -121,6 +127,10 @@ OperationNumber AnyWorkload::Begin(std::uint16_t client, Time now) {
   Progress& progress = clients_[client];
   progress.thinking = progress.has_given_up = false;
   const OperationNumber number = NextNumber(client);
+  if (scripted() && finished_ && progress.asked_again == 0 && progress.question == 0) {
+    progress.returned = progress.invoked - progress.outstanding.size();  // see Returned()
+    if (now != progress.latest_arrival) progress.first_attempt = progress.invoked + 1;
+  }
   const std::uint64_t index = ++progress.invoked;
   progress.outstanding.push_back(
       {number, false, index == progress.limit && progress.question == 0, index, now});
@@ -143,10 +153,21 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
   progress.has_given_up = given_up;
   if (given_up) [[unlikely]] {
     progress.given_up_in_a_row += finished_ ? 1 : 0;
-    if (insists_ && finished_ && ended != progress.outstanding.end() && ended->is_last) {
+    const bool insists = insists_ && finished_ && ended != progress.outstanding.end();
+    if (insists && ended->is_last) {
       ++progress.limit;
-      if (progress.asked_again++ == 0) progress.first_attempt = ended->index;
+      if (progress.asked_again == 0 && (!scripted() || progress.first_attempt > ended->index))
+        progress.first_attempt = ended->index;
+      progress.asked_again = static_cast<std::int64_t>(ended->index - progress.first_attempt + 1);
       if (scripted()) progress.script.push_back(std::size_t{progress.script.back()});
+    } else if (insists && scripted() && progress.question == 0 &&
+               ended->index == progress.invoked && ended->index >= progress.first_attempt) {
+      // A recorded scenario lists each retry as an operation, which comes exactly when the client
+      // would ask again. Such a client must behave as it did in the run: its pauses keep growing
+      // after the last one that is listed, and it is not done while it pauses.
+      const auto attempts = static_cast<std::int64_t>(ended->index - progress.first_attempt + 1);
+      progress.latest_arrival = now + PauseBeforeRetry(attempts);
+      if (attempts > 1 && progress.invoked < progress.limit) --progress.returned;
     }
   } else {
     ++answers_;
@@ -162,7 +183,10 @@ void AnyWorkload::Finish() {
   for (Progress& client : clients_) {
     if (!scripted()) {
       client.limit = client.invoked + 1;
-    } else if (insists_on_last_ && client.has_given_up && client.returned == client.limit) {
+      continue;
+    }
+    client.first_attempt = client.invoked + 1;
+    if (insists_on_last_ && client.has_given_up && client.returned == client.limit) {
       ++client.limit;
       client.script.push_back(std::size_t{client.script.back()});
     }
