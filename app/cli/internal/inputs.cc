@@ -37,6 +37,7 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
              (report->mismatch.empty() ? report->not_shrunk : report->mismatch));
     return run;
   }
+  if (report->interrupted) LogInfo("shrinking was interrupted, so this is the shortest run so far");
   const ProtocolDriver& protocol = *options.chosen->protocol;
   auto scenario = ParseScenario(report->scenario, protocol.vocabulary());
   if (!scenario.ok()) return scenario.status();

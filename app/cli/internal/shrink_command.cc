@@ -10,7 +10,10 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/files/folders.h"
+#include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/findings/shrink_within.h"
+#include "stampede/hunt/process/handover.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/scenarios/condition.h"
@@ -131,16 +134,38 @@ RunChoices ChoicesOf(const NamedRun& run, const internal::RunAsScenario& failing
   return {.profile = {.faults = choices.profile.faults, .latency = {}}};
 }
 
-// Writes the result of `shrink`.
-int WriteShrunk(const std::string& text, const std::string& output) {
-  if (output.empty()) std::cout << text;
-  const absl::Status status = output.empty() ? absl::OkStatus() : WriteFile(output, text);
-  return status.ok() ? kViolationFound : RefuseInput(status);
+// What shrinking has made of a run.
+struct ShrunkText {
+  std::string file;
+  std::string summary;
+  STAMPEDE_FIELDS(ShrunkText, file, summary)
+};
+
+ShrunkText TextOf(const ShrinkReport& report, const ProtocolDriver& protocol, const NamedRun& run) {
+  const char* ending = report.shrunk.finished ? "" : "; stopped early";
+  char summary[160];
+  std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
+                report.actions_before, CountActions(report.shrunk.scenario),
+                static_cast<unsigned long long>(report.shrunk.runs), report.seconds.count(),
+                report.interrupted ? "; shrinking was interrupted" : ending);
+  return {ShrunkFile(report, protocol, run.name), summary};
 }
 
-// Shrinks one run and returns an exit code. `variants` executes the candidate runs.
+int WriteShrunk(const ShrunkText& shrunk, const NamedRun& run, const std::string& output,
+                const ShrinkCommandOptions& options) {
+  LogInfo((options.runs.size() == 1 ? "" : run.name + " -> " + output + ": ") + shrunk.summary);
+  if (output.empty()) {
+    std::cout << shrunk.file;
+  } else if (const auto status = WriteFile(output, shrunk.file); !status.ok()) {
+    return RefuseInput(status);
+  }
+  return kViolationFound;
+}
+
+// Shrinks one run and returns an exit code. `variants` executes the candidate runs. `handover` may
+// be null.
 int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
-           const Executor& variants) {
+           const Executor& variants, const internal::Handover* handover) {
   const ProtocolDriver& protocol = run.source->protocol();
   const auto failing = internal::AsScenario(*run.source);
   if (!failing.ok()) return RefuseInput(failing.status(), run.name);
@@ -152,11 +177,12 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const RunOutcome& recorded = failing->made.outcome;
   // Without the write before it, a read that expects its value would fail on correct code too.
   if (recorded.violation.has_value() && recorded.violation->invariant == kScenarioName) {
-    LogInfo(run.name + ": " + recorded.violation->summary +
-            ". The scenario stays as it is, because that step depends on the others");
-    return options.saves
-               ? SaveTest(failing->scenario, protocol, options)
-               : WriteShrunk(WriteScenario(failing->scenario, protocol.vocabulary(), ""), output);
+    const ShrunkText whole = {
+        WriteScenario(failing->scenario, protocol.vocabulary(), ""),
+        "the scenario stays whole, because its failed step depends on the others"};
+    if (!options.saves) return WriteShrunk(whole, run, output, options);
+    LogInfo(whole.summary);
+    return SaveTest(failing->scenario, protocol, options);
   }
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
@@ -165,6 +191,14 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
   if (run.seed.has_value()) limits.found_by = options.chosen->runs->StrategyOf(*run.seed);
+  if (handover != nullptr) {
+    limits.on_improvement = [&](const ShrinkReport& so_far) {
+      if (run.seed && recorded.violation && !ReplayMismatch(recorded, so_far.before).empty())
+        return;
+      handover->Offer(CountActions(so_far.shrunk.scenario),
+                      internal::ResultText<ShrunkText>(TextOf(so_far, protocol, run)));
+    };
+  }
   const auto report = ShrinkWithin(limits, protocol, failing->scenario);
   line.Clear();
   const std::string where = options.runs.size() == 1 ? "" : run.name;
@@ -177,21 +211,14 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
     if (!mismatch.empty() && !report.ok()) return kNondeterminism;
   }
   if (!report.ok()) return RefuseInput(report.status(), where);
-  const std::string file = ShrunkFile(*report, protocol, run.name);
-  if (options.saves) {
-    const auto test = ParseScenario(file, protocol.vocabulary());
-    if (!test.ok()) return RefuseInput(test.status());
-    if (test->finding.has_value()) return SaveTest(*test, protocol, options);
-    LogError("the shrunk run did not fail again, so no test was saved");
-    return kNondeterminism;
-  }
-  char summary[160];
-  std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
-                report->actions_before, CountActions(report->shrunk.scenario),
-                static_cast<unsigned long long>(report->shrunk.runs), report->seconds.count(),
-                report->shrunk.finished ? "" : "; stopped early");
-  LogInfo((where.empty() ? "" : where + " -> " + output + ": ") + summary);
-  return WriteShrunk(file, output);
+  const ShrunkText shrunk = TextOf(*report, protocol, run);
+  if (!options.saves) return WriteShrunk(shrunk, run, output, options);
+  if (report->interrupted && options.children.executor().in_process()) LogInfo(shrunk.summary);
+  const auto test = ParseScenario(shrunk.file, protocol.vocabulary());
+  if (!test.ok()) return RefuseInput(test.status());
+  if (test->finding.has_value()) return SaveTest(*test, protocol, options);
+  LogError("the shrunk run did not fail again, so no test was saved");
+  return kNondeterminism;
 }
 
 // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A run
@@ -204,7 +231,10 @@ bool IsSavedAsItIs(const scenario::Scenario& scenario, const ShrinkCommandOption
          (scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further);
 }
 
-int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options) {
+// If an interrupt ends the child, sets `so_far` to what it has handed over. If `so_far` is null,
+// an interrupt only ends shrinking, and the child finishes its work.
+int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
+              std::optional<ShrunkText>* so_far) {
   if (const scenario::Scenario* written = run.source->scenario()) {
     const ProtocolDriver& protocol = run.source->protocol();
     // The result would lack the steps with unknown names.
@@ -213,26 +243,52 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
     if (IsSavedAsItIs(*written, options)) return SaveTest(*written, protocol, options);
   }
   const Executor executor = run.children.executor();
-  if (executor.in_process()) return Shrink(run, output, options, executor);
+  if (executor.in_process()) return Shrink(run, output, options, executor, nullptr);
   const std::atomic<bool>& interrupted = ListenForInterrupts();
   CallOptions call;
-  call.stop = [&] { return interrupted.load(); };
-  call.patience = std::chrono::seconds(2);
+  call.stop = [&] { return so_far != nullptr && interrupted.load(); };
   // First find out whether a step of the original run ends its process.
   auto fatal =
       executor.FatalStepsOf([&] { internal::AsScenario(*run.source).IgnoreError(); }, call);
   if (!fatal.ok()) return RefuseInput(fatal.status());
   call.fatal_steps = *std::move(fatal);
   call.error = ChildProcess::StandardError::kShared;
+  const internal::Handover handover;
   const auto shrink = [&](const Executor& variants) {
-    return CallPrinting([&] { return Shrink(run, output, options, variants); });
+    return CallPrinting([&] { return Shrink(run, output, options, variants, &handover); });
   };
   const auto called = executor.CallTrying(shrink, call, !call.fatal_steps.empty());
   if (!called.ok()) return RefuseInput(called.status());
-  if (called->stopped) return kWasInterrupted;
+  if (called->stopped) {
+    ProgressLine().Clear();
+    const auto best = internal::ReadResult<ShrunkText>(handover.Best().value_or(""));
+    if (best.ok()) *so_far = *best;
+    return kWasInterrupted;
+  }
   if (!called->death.has_value()) return PrintCalled(called->value);
   LogError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
   return kNondeterminism;
+}
+
+// After an interrupt, keeps the shortest scenario so far.
+int ShrinkAndKeep(const NamedRun& run, const std::string& output,
+                  const ShrinkCommandOptions& options) {
+  std::optional<ShrunkText> so_far;
+  const int exit_code = ShrinkRun(run, output, options, &so_far);
+  if (!so_far.has_value()) return exit_code;
+  if (!options.saves) return WriteShrunk(*so_far, run, output, options);
+  // Making a test takes a few more runs, which SIGTERM or another interrupt may cut off.
+  const auto folder = internal::MakeTemporaryFolder();
+  const std::string file = folder.value_or("") + "/story.json";
+  const bool is_kept = folder.ok() && WriteFile(file, so_far->file).ok();
+  LogInfo(so_far->summary + ". Saving the shortest scenario so far" +
+          (is_kept ? ", which is also in " + file : ""));
+  const ProtocolDriver& protocol = run.source->protocol();
+  auto best = ParseScenario(so_far->file, protocol.vocabulary());
+  if (!best.ok()) return RefuseInput(best.status());
+  return ShrinkRun(
+      {run.name, internal::SourceOfScenario(protocol, *std::move(best)), "", run.children}, output,
+      options, nullptr);
 }
 
 int ShrinkRuns(const ShrinkCommandOptions& options) {
@@ -242,8 +298,8 @@ int ShrinkRuns(const ShrinkCommandOptions& options) {
     if (i > 0 && interrupted) return FirstOf(exit_code, kWasInterrupted);
     const std::string& output = options.outputs[i];
     const auto run = options.Read(options.runs[i]);
-    const int code =
-        run.ok() ? ShrinkRun(*run, output, options) : RefuseInput(run.status(), options.runs[i]);
+    const int code = run.ok() ? ShrinkAndKeep(*run, output, options)
+                              : RefuseInput(run.status(), options.runs[i]);
     exit_code = FirstOf(exit_code, code);
   }
   return exit_code;
