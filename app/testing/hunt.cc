@@ -10,6 +10,7 @@
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/finding_groups.h"
+#include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/demands.h"
@@ -36,6 +37,7 @@ absl::StatusOr<HuntResult> MakeRun(const SeededRuns& runs, std::uint64_t run_see
   if (!made.ok()) return made.status();
   HuntResult result;
   result.totals = std::move(made->totals);
+  result.made = RunRanges(RunRange{0, 1});
   if (made->outcome.violation.has_value()) result.findings.push_back({0, std::move(made->outcome)});
   return result;
 }
@@ -48,12 +50,19 @@ std::unique_ptr<DeterminismPeer> NewPeer(const SeededRuns& runs) {
   return peer.ok() ? *std::move(peer) : nullptr;
 }
 
-void Judge(const HuntResult& result, const ProtocolDriver& protocol,
-           const internal::HuntDemands& demands, HuntReport& report) {
-  const internal::Verdict verdict =
-      internal::Decide(internal::EvidenceOf(result, protocol, demands));
+HuntDescription DescriptionOf(const ProtocolDriver& protocol, const HuntOptions& options) {
+  HuntDescription hunt;
+  hunt.outline = internal::OutlineOf(protocol);
+  hunt.runs = {0, options.only_run.has_value() ? 1 : options.runs};
+  // Like a shard, a single run need not cover all that the whole hunt must.
+  if (options.only_run.has_value()) hunt.shard = Shard();
+  return hunt;
+}
+
+void Judge(const HuntSummary& summary, HuntReport& report) {
+  const internal::Verdict verdict = internal::VerdictOn(summary);
   report.exit_code = verdict.code;
-  report.never_reached = NeverCameUp(demands.required, NameTotals(result.totals, protocol));
+  report.never_reached = NeverCameUp(summary.required(), summary.state.counts.named);
   for (const internal::Caveat& caveat : verdict.caveats) {
     if (caveat.code == internal::kNothingFound)
       report.warnings += internal::ShowCaveats({&caveat, 1});
@@ -73,20 +82,24 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   if (!runs.ok()) return runs.status();
   const internal::IdleChoices idle = internal::FindIdleChoices(options.choices, **runs);
   if (!idle.refusal.ok()) return idle.refusal;
-  const auto allowance = ParseAllowance(options.allow_undecided);
-  if (!allowance.ok()) return allowance.status();
-  const auto required = ParseRequired(options.require, protocol, PossibleFaults(**runs));
+  if (auto status = ParseAllowance(options.allow_undecided).status(); !status.ok()) return status;
+  const std::vector<std::string> possible_faults = PossibleFaults(**runs);
+  const auto required = ParseRequired(options.require, protocol, possible_faults);
   if (!required.ok()) return required.status();
   if (auto status = internal::MakeFolder(options.folder); !status.ok()) return status;
   const Executor executor = Executor::For(options.limits, options.in_process);
   const auto new_peer = [&] { return NewPeer(**runs); };
   static const std::atomic<bool> never = false;
-  auto made = options.only_run.has_value()
-                  ? MakeRun(**runs, *options.only_run, executor)
-                  : executor.Hunt(PlanOf(options), **runs, never, {},
-                                  std::chrono::milliseconds(100), new_peer);
+  const HuntPlan plan = PlanOf(options);
+  HuntRecorder recorder(nullptr, protocol, nullptr);
+  recorder.Demand(*required, possible_faults);
+  auto made =
+      options.only_run.has_value()
+          ? MakeRun(**runs, *options.only_run, executor)
+          : executor.Hunt(plan, **runs, never, {}, std::chrono::milliseconds(100), new_peer);
   if (!made.ok()) return made.status();
   HuntResult& result = *made;
+  recorder.End(plan, result);
 
   HuntReport report;
   report.in_process = executor.in_process();
@@ -120,12 +133,14 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
     result.nondeterministic.push_back(found);
   }
   report.nondeterministic = result.nondeterministic;
-  internal::HuntDemands demands{.allowance = *allowance,
-                                .standing_caveats = internal::CaveatsOf(**runs),
-                                .is_partial = options.only_run.has_value(),
-                                .has_fewer_faults = !options.choices.profile.faults.off.empty()};
-  if (!options.only_run.has_value()) demands.required = *required;
-  Judge(result, protocol, demands, report);
+  // Last, because runs may add caveats to the process.
+  recorder.SetConditions({.caveats = internal::CaveatsOf(**runs),
+                          .allow_undecided = options.allow_undecided,
+                          .has_fewer_faults = !options.choices.profile.faults.off.empty(),
+                          .has_time_limit = options.time.has_value()});
+  Judge(
+      internal::SummaryOf(DescriptionOf(protocol, options), recorder.state(), result, runs->get()),
+      report);
   for (FindingGroups::Group& group : finished->groups) {
     report.findings.push_back(std::move(group.report));
   }

@@ -3,9 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <iostream>
 
 #include "absl/strings/str_join.h"
+#include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/stored_limits.h"
+#include "stampede/cli/internal/inputs.h"
 #include "stampede/core/internal/node_language.h"
+#include "stampede/hunt/internal/summary_formats.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/sim/adversaries/strategy.h"
@@ -85,6 +90,330 @@ double SecondsOf(std::chrono::duration<double> elapsed) {
   return elapsed.count() > 0 ? elapsed.count() : 1;
 }
 
+std::string ShowNeverCameUp(const HuntSummary& summary, const Style& style) {
+  if (summary.state.counts.runs == 0) return "";
+  NamedTotals totals = summary.state.counts.named;
+  // The message types of a simulated kernel are not the user's code.
+  if (summary.outline().Has("servers")) totals.received.clear();
+  const std::vector<std::string> never = NeverCameUp(totals, summary.state.possible_faults);
+  constexpr std::size_t kMostNames = 6;
+  if (never.empty()) return "";
+  const std::size_t shown = std::min(kMostNames, never.size());
+  std::string names =
+      absl::StrJoin(never.begin(), never.begin() + static_cast<std::ptrdiff_t>(shown), ", ");
+  if (never.size() > shown) names += " and " + std::to_string(never.size() - shown) + " more";
+  return Colored(style.yellow, "Never covered: " + names, style) + "\n";
+}
+
+std::string ShowCoverage(const NamedCounts& totals) {
+  if (totals.runs == 0) return "";
+  const NamedTotals& named = totals.named;
+  std::string counts;
+  const auto add = [&](const char* what, const std::vector<NamedTally>& tallies) {
+    if (tallies.empty()) return;
+    const auto came_up = std::count_if(tallies.begin(), tallies.end(),
+                                       [](const auto& each) { return each.tally.times > 0; });
+    counts += (counts.empty() ? "" : ", ") + std::to_string(came_up) + " of " +
+              std::to_string(tallies.size()) + " " + what;
+  };
+  add("marks", named.marks);
+  add("message types", named.received);
+  add("fault types", named.faults);
+  add("fault/status pairs", named.struck);
+  return "Covered: " + counts + "\n";
+}
+
+std::string ShowTotals(const NamedCounts& totals, const Style& style) {
+  if (totals.runs == 0) return "";
+  NamedTotals named = totals.named;
+  named.faults.push_back({"(a partition or cut of any kind)", totals.cuts});
+  std::string text;
+  const auto add = [&](const char* title, const std::vector<NamedTally>& tallies) {
+    if (!tallies.empty()) text += "  " + std::string(title) + "\n";
+    for (const auto& [name, tally] : tallies) text += ShowTally(name, tally, totals.runs, style);
+  };
+  std::vector<NamedTally> checks;
+  for (const CheckTally& count : totals.checks) {
+    if (count.runs_on > 0) checks.push_back({count.check + ": " + count.unit, count.tally});
+  }
+  add("What was checked:", checks);
+  add("Faults:", named.faults);
+  add("Faults injected into replicas, by role:", named.by_role);
+  add("Replica crashes during a step, by the step's input:", named.crash_points);
+  add("What the protocol did:", named.marks);
+  add("Messages received:", named.received);
+  add("Replica timers:", named.timers);
+  add("Replica status changes:", named.transitions);
+  text += ShowStruck(TableOf(named.struck), style);
+  return text;
+}
+
+std::string ShowPerformance(const Performance& run) {
+  if (run.operations == 0) return "";
+  const auto line = [](const std::string& title, const Latencies& spans) {
+    if (spans.count == 0) return std::string();
+    return title + Decimal("median %.1f ms", static_cast<double>(spans.median) / 1e3) +
+           Decimal(", maximum %.1f ms\n", static_cast<double>(spans.maximum) / 1e3);
+  };
+  const double each = static_cast<double>(run.messages) / static_cast<double>(run.divisor());
+  return (run.has_load != Performance::kNoLoad ? "The run with your load"
+                                               : "The run with the most operations") +
+         (" (run seed " + std::to_string(run.seed) + "), in virtual time:\n") +
+         Decimal("  messages between nodes        %.2f per operation: ", each) +
+         WithCommas(run.messages) + " for " + Counted(run.divisor(), "operation", "operations") +
+         "\n" + line("  response latency              ", run.answers) +
+         line("  until all nodes show a value  ", run.stable) +
+         (run.has_load == Performance::kLoadEndedEarly
+              ? "  A flood of messages ended the load early.\n"
+              : "");
+}
+
+std::string ShowRunsMade(const HuntSummary& summary, const internal::Verdict& verdict) {
+  const HuntState& state = summary.state;
+  const NamedCounts& totals = summary.state.counts;
+  if (totals.runs == 0) return "";
+  const auto span = [](double seconds) {
+    return ShowSpan(static_cast<std::int64_t>(seconds * 1e6));
+  };
+  const double seconds =
+      SecondsOf(std::chrono::duration<double>(state.seconds - state.shrink_seconds));
+  std::string text = Counted(totals.runs, "run, ", "runs, ") +
+                     Counted(totals.events, "event, ", "events, ") +
+                     ShowSpan(totals.virtual_time.microseconds()) + " of virtual time in " +
+                     span(seconds) + " (" + Speed(totals.runs, totals.events, seconds) + ")";
+  text += state.shrink_seconds > 0 ? ", " + span(state.seconds) + " with shrinking\n" : "\n";
+  if (totals.halted > 0) {
+    const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
+    text += Counted(totals.halted, "run", "runs") +
+            " halted (not a violation): the failures exceeded the protocol's fault model" +
+            (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
+  }
+  if (totals.brief > 0 && summary.failing_runs() == 0) {
+    text +=
+        Counted(totals.brief, "run was", "runs were") + " short, and checked for safety only.\n";
+  }
+  if (summary.was_interrupted()) text += "Interrupted.\n";
+  return text;
+}
+
+// Whether anything was found. Empty if ShowNondeterminism() has the verdict.
+std::string ShowOutcome(const HuntSummary& summary, const internal::Verdict& verdict,
+                        const Style& style) {
+  const NamedCounts& totals = summary.state.counts;
+  const std::uint64_t failing = summary.failing_runs();
+  if (failing == 0 && !summary.damaged.empty()) return "";  // those files may have held findings
+  if (totals.runs == 0 && failing == 0) {
+    // The corpus alone can decide a hunt.
+    if (!verdict.passed() && verdict.code != internal::kViolationFound)
+      return "No run finished, so the hunt is undecided.\n";
+    return summary.state.unfinished.empty() && !summary.was_interrupted()
+               ? "No new runs were tried.\n"
+               : "No new run finished.\n";
+  }
+  if (failing > 0) {
+    const std::string violating = Counted(failing, "run violates", "runs violate");
+    std::string text = Colored(style.red, violating + " an invariant.", style);
+    for (const Finding& extra : summary.extra) {
+      text += " Another job executed run " + std::to_string(extra.run) + " (run seed " +
+              std::to_string(extra.outcome.seed) + "), which violates " +
+              extra.outcome.violation->invariant + ".";
+    }
+    const bool are_known = summary.conditions().corpus.allowed_runs.size() == failing;
+    return text + (are_known ? "\nAll findings are known to the corpus.\n" : "\n");
+  }
+  if (!summary.findings.empty()) return "";
+  std::vector<std::string> buts;
+  if (totals.performance.has_load == Performance::kLoadEndedEarly)
+    buts.emplace_back("the load ended early");
+  if (totals.undecided > 0)
+    buts.push_back(Counted(totals.undecided, "run is", "runs are") + " undecided");
+  if (!summary.state.unfinished.empty()) {
+    buts.push_back(Counted(summary.state.unfinished.size(), "run was", "runs were") +
+                   " not finished");
+  }
+  for (const internal::Caveat& caveat : verdict.caveats) {
+    if (!caveat.brief.empty() && std::ranges::find(buts, caveat.brief) == buts.end())
+      buts.push_back(caveat.brief);
+  }
+  const std::string but = absl::StrJoin(buts, ", and ");
+  if (but.empty()) return Colored(style.green, "Nothing found.", style) + "\n";
+  return Colored(style.yellow, "Nothing found, but " + but + ": see above.", style) + "\n";
+}
+
+std::string ShowCost(const HuntState& state) {
+  if (state.counts.runs == 0) return "";
+  const std::string text =
+      "It took " + ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) + " of CPU time.";
+  if (state.counts.fewest_events == NamedCounts().fewest_events) return text + "\n";  // all failed
+  return text + " The shortest run had " + WithCommas(state.counts.fewest_events) + " events.\n";
+}
+
+// What the repetitions of runs have not shown.
+std::string ShowUnrepeated(const HuntState& state) {
+  if (state.counts.runs == 0) return "";
+  if (state.repeated_runs == 0) {
+    return "No run was repeated, so determinism was not checked.\n";
+  }
+  std::string text;
+  for (const std::string& unseen : state.same_in_second_process) {
+    text += "Dependence on " + unseen +
+            " was not checked: a second process has the same values (address " +
+            "randomization is off, or the program is not position-independent).\n";
+  }
+  return text;
+}
+
+std::string ShowRepetitions(const HuntSummary& summary, unsigned jobs) {
+  const HuntState& state = summary.state;
+  const double job_seconds =
+      jobs > 0 ? state.seconds * jobs : std::max(state.seconds, state.core_seconds);
+  if (state.repeated_runs == 0) return "";
+  const auto share = [](double part, double whole) {
+    return Decimal("%.1f%%", whole > 0 ? 100 * part / whole : 0.0);
+  };
+  std::string text =
+      "To check determinism, " + Counted(state.repeated_runs, "run was", "runs were") +
+      " repeated (" +
+      share(static_cast<double>(state.repeated_runs), static_cast<double>(state.counts.runs)) +
+      " of all, in " + share(state.repetition_seconds, job_seconds) +
+      " of the time), after another run";
+  if (state.repeated_in_second_process == state.repeated_runs) {
+    text += " and in a second process";
+  } else {
+    text += ", " +
+            (state.repeated_in_second_process == 0 ? "none"
+                                                   : WithCommas(state.repeated_in_second_process)) +
+            " in a second process";
+  }
+  if (!state.no_second_process.empty()) text += ": " + state.no_second_process;
+  text += ".\n";
+  if (!summary.nondeterministic().empty()) return text;
+  text += "All repetitions gave the same result.\n";
+  if (state.second_opinions == 0) return text;
+  return text + "The offline history checker rechecked " +
+         Counted(state.second_opinions, "run", "runs") + " and agrees.\n";
+}
+
+std::string ShowNondeterminism(const HuntSummary& summary, const Style& style) {
+  const std::vector<Nondeterminism> nondeterministic = summary.nondeterministic();
+  if (nondeterministic.empty()) return "";
+  const Nondeterminism& first = nondeterministic.front();
+  if (first.where == RepeatedIn::kSecondOpinion) {
+    return Colored(style.red, "Two checkers disagree.", style) + "\nRun seed " +
+           std::to_string(first.run_seed) + ": " + first.what + ".\nThis is a bug in Stampede" +
+           internal::Hint(", or HistoryOf depends on more than its arguments", "") +
+           ".\n`replay` with --history writes the history, for `check`.\n";
+  }
+  if (first.where == RepeatedIn::kAlone) {
+    return Colored(style.red, "State left by one run changes another.", style) + "\nRun seed " +
+           std::to_string(first.run_seed) + ": " + first.what +
+           ".\nA step may depend only on its state and its input: " +
+           internal::Hint(
+               "no static variables. Or a step\nhas corrupted memory: build with "
+               "-fsanitize=address.\n",
+               "no global variables,\nnot even in the libraries that it calls.\n");
+  }
+  std::string text = Colored(style.red,
+                             "The protocol is not deterministic: " +
+                                 Counted(nondeterministic.size(), "run", "runs") +
+                                 " gave a different result when repeated.",
+                             style) +
+                     "\nRun seed " + std::to_string(first.run_seed);
+  if (first.where == RepeatedIn::kSecondProcess) text += ", repeated in a second process";
+  const std::string where =
+      summary.is_stored() ? "resume the hunt to see the first step that differs."
+      : summary.difference.has_value()
+          ? Show(*summary.difference)
+          : "further repetitions agreed with each other.\nAn earlier run may have left state "
+            "behind" +
+                std::string(internal::Hint(": in a static that is initialized once,\nor in a "
+                                           "member of an invariant that its Start does not reset.",
+                                           "."));
+  return text + ": " + where +
+         "\nA step may depend only on its state and its input: " + UsualSourcesOfChance() + ".\n";
+}
+
+std::string ShowGroups(const HuntSummary& summary, const std::string& out, const Style& style) {
+  std::string text;
+  for (const HuntGroup& each : summary.groups) {
+    const RecordedGroup& group = each.group;
+    text += "\n" + std::string(style.bold) + std::string(style.red) + "VIOLATION " +
+            OneLine(group.invariant) + std::string(style.plain) + "\n  " + OneLine(group.summary) +
+            "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
+            ", shown by run " + std::to_string(group.run) + "\n";
+    if (each.is_allowed) text += "  Known to the corpus, and allowed by --allow-known\n";
+    if (each.folder.empty()) {
+      text += "  Its report has not been written yet\n";
+    } else {
+      const std::string folder = out.empty() ? each.folder : out + "/groups/" + group.id;
+      text += "  Report:      " + OneLine(folder) + "/story.txt" +
+              (group.actions > 0 ? ", " + std::to_string(group.actions) + " actions" : "") + "\n";
+    }
+    for (const std::string& line : CommandsOf(each.ReportOrStub())) text += "  " + line + "\n";
+  }
+  return text;
+}
+
+// What is missing from the directories, or in them twice.
+std::string ShowDirectories(const HuntSummary& summary, const Program& program,
+                            const Style& style) {
+  const HuntDescription& hunt = summary.hunt;
+  const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
+  std::string text;
+  for (const std::string& unread : summary.unread) text += "Not read: " + OneLine(unread) + "\n";
+  if (summary.builds.size() > 1) {
+    text +=
+        warning(std::to_string(summary.builds.size()) +
+                " different builds executed these runs: one run seed may give different runs.") +
+        "\n";
+  }
+  if (!summary.made_twice.empty()) {
+    text += "Counted twice, because they are in more than one directory: runs " +
+            ShowRanges(summary.made_twice) + "\n";
+  }
+  if (!summary.not_covered.empty()) {
+    text += warning(WithCommas(summary.not_covered.size()) + " runs are not covered:") + " " +
+            ShowRanges(summary.not_covered) + "\n  Run them, each range in its own directory: " +
+            program.Typed(
+                "hunt " + ShellWord(hunt.protocol) + " --seed " + std::to_string(hunt.hunt_seed) +
+                QuotedOptions(hunt) + QuotedLimits(hunt.limits) + " --runs " +
+                ShowRange(summary.not_covered.ranges().front()) + " --keep-going --out DIR") +
+            "\n";
+  }
+  if (!summary.damaged.empty())
+    text += warning("Some files are missing, so there may be more findings.") + "\n";
+  return text;
+}
+
+std::string ShowSummary(const HuntSummary& summary, const internal::Verdict& verdict,
+                        const SummaryOutput& output) {
+  const Style style = StyleOfOutput();
+  const HuntState& state = summary.state;
+  const bool has_found = summary.failing_runs() > 0;
+  // A hunt has just printed its findings, and a long summary would push them off the screen.
+  const bool is_short = has_found && !summary.is_stored();
+  std::vector<internal::Caveat> caveats = verdict.caveats;
+  std::erase_if(caveats,
+                [&](const auto& one) { return std::ranges::count(output.shown, one) > 0; });
+  std::string text = (is_short ? "\n" : "") + ShowCaveats(caveats, style);
+  if (!is_short) text += ShowNeverCameUp(summary, style);
+  if (output.coverage) text += ShowTotals(state.counts, style) + "\n";
+  if (summary.is_stored() || (output.coverage && !is_short))
+    text += ShowCoverage(state.counts) + output.strategies + ShowCost(state);
+  if (!has_found && (output.coverage || !state.no_second_process.empty()))
+    text += ShowRepetitions(summary, output.jobs);
+  if (output.coverage || state.counts.performance.has_load != Performance::kNoLoad)
+    text += ShowPerformance(state.counts.performance);
+  text += ShowRunsMade(summary, verdict);
+  if (!has_found) text += ShowUnrepeated(state);
+  text += ShowDirectories(summary, output.program, style) + ShowOutcome(summary, verdict, style);
+  if (summary.is_stored()) text += ShowGroups(summary, output.merged_folder, style);
+  text += ShowOverview(summary.overview(), output.replay_command);
+  if (summary.failing_runs() > 1 && !output.rerun_command.empty())
+    text += "After a fix, repeat them all: " + output.rerun_command + "\n";
+  return text + ShowNondeterminism(summary, style);
+}
+
 }  // namespace
 
 std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
@@ -152,20 +481,6 @@ std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& 
   return text + Colored(style.yellow, more + " not finished.", style) + "\n";
 }
 
-std::string ShowNeverCameUp(NamedTotals totals, const std::vector<std::string>& possible_faults,
-                            const ProtocolDriver& protocol, const Style& style) {
-  // The message types of a simulated kernel are not the user's code.
-  if (HasServerFaults(protocol.vocabulary())) totals.received.clear();
-  const std::vector<std::string> never = NeverCameUp(totals, possible_faults);
-  constexpr std::size_t kMostNames = 6;
-  if (never.empty()) return "";
-  const std::size_t shown = std::min(kMostNames, never.size());
-  std::string names =
-      absl::StrJoin(never.begin(), never.begin() + static_cast<std::ptrdiff_t>(shown), ", ");
-  if (never.size() > shown) names += " and " + std::to_string(never.size() - shown) + " more";
-  return Colored(style.yellow, "Never covered: " + names, style) + "\n";
-}
-
 std::string ShowStrategies(const SeededRuns& runs) {
   if (!runs.is_portfolio()) return "";
   // The options and the protocol give some or all of a strategy's runs to another.
@@ -185,143 +500,6 @@ std::string ShowStrategies(const SeededRuns& runs) {
             Decimal(" %.3g%%", shares[i]);
   }
   return "Strategies, by their share of the runs: " + text + "\n";
-}
-
-std::string ShowCoverage(const RunTotals& totals, const ProtocolDriver& protocol) {
-  if (totals.runs == 0) return "";
-  const NamedTotals named = NameTotals(totals, protocol);
-  std::string counts;
-  const auto add = [&](const char* what, const std::vector<NamedTally>& tallies) {
-    if (tallies.empty()) return;
-    const auto came_up = std::count_if(tallies.begin(), tallies.end(),
-                                       [](const auto& each) { return each.tally.times > 0; });
-    counts += (counts.empty() ? "" : ", ") + std::to_string(came_up) + " of " +
-              std::to_string(tallies.size()) + " " + what;
-  };
-  add("marks", named.marks);
-  add("message types", named.received);
-  add("fault types", named.faults);
-  add("fault/status pairs", named.struck);
-  return "Covered: " + counts + "\n";
-}
-
-std::string ShowTotals(const RunTotals& totals, const ProtocolDriver& protocol,
-                       const Style& style) {
-  if (totals.runs == 0) return "";
-  NamedTotals named = NameTotals(totals, protocol);
-  named.faults.push_back({"(a partition or cut of any kind)", totals.cuts});
-  std::string text;
-  const auto add = [&](const char* title, const std::vector<NamedTally>& tallies) {
-    if (!tallies.empty()) text += "  " + std::string(title) + "\n";
-    for (const auto& [name, tally] : tallies) text += ShowTally(name, tally, totals.runs, style);
-  };
-  std::vector<NamedTally> checks;
-  for (const CheckTally& count : totals.checks) {
-    if (count.runs_on > 0) checks.push_back({count.check + ": " + count.unit, count.tally});
-  }
-  add("What was checked:", checks);
-  add("Faults:", named.faults);
-  add("Faults injected into replicas, by role:", named.by_role);
-  add("Replica crashes during a step, by the step's input:", named.crash_points);
-  add("What the protocol did:", named.marks);
-  add("Messages received:", named.received);
-  add("Replica timers:", named.timers);
-  add("Replica status changes:", named.transitions);
-  text += ShowStruck(TableOf(named.struck), style);
-  return text;
-}
-
-std::string ShowPerformance(const Performance& run) {
-  if (run.operations == 0) return "";
-  const auto line = [](const std::string& title, const Latencies& spans) {
-    if (spans.count == 0) return std::string();
-    return title + Decimal("median %.1f ms", static_cast<double>(spans.median) / 1e3) +
-           Decimal(", maximum %.1f ms\n", static_cast<double>(spans.maximum) / 1e3);
-  };
-  const double each = static_cast<double>(run.messages) / static_cast<double>(run.divisor());
-  return (run.has_load != Performance::kNoLoad ? "The run with your load"
-                                               : "The run with the most operations") +
-         (" (run seed " + std::to_string(run.seed) + "), in virtual time:\n") +
-         Decimal("  messages between nodes        %.2f per operation: ", each) +
-         WithCommas(run.messages) + " for " + Counted(run.divisor(), "operation", "operations") +
-         "\n" + line("  response latency              ", run.answers) +
-         line("  until all nodes show a value  ", run.stable) +
-         (run.has_load == Performance::kLoadEndedEarly
-              ? "  A flood of messages ended the load early.\n"
-              : "");
-}
-
-std::string ShowRunsMade(const HuntResult& result, const internal::Verdict& verdict,
-                         const HuntState& state) {
-  const RunTotals& totals = result.totals;
-  if (totals.runs == 0) return "";
-  const auto span = [](double seconds) {
-    return ShowSpan(static_cast<std::int64_t>(seconds * 1e6));
-  };
-  const double seconds =
-      SecondsOf(std::chrono::duration<double>(state.seconds - state.shrink_seconds));
-  std::string text = Counted(totals.runs, "run, ", "runs, ") +
-                     Counted(totals.events, "event, ", "events, ") +
-                     ShowSpan(totals.virtual_time.microseconds()) + " of virtual time in " +
-                     span(seconds) + " (" + Speed(totals.runs, totals.events, seconds) + ")";
-  text += state.shrink_seconds > 0 ? ", " + span(state.seconds) + " with shrinking\n" : "\n";
-  if (totals.halted > 0) {
-    const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
-    text += Counted(totals.halted, "run", "runs") +
-            " halted (not a violation): the failures exceeded the protocol's fault model" +
-            (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
-  }
-  if (totals.brief > 0 && result.findings.empty()) {
-    text +=
-        Counted(totals.brief, "run was", "runs were") + " short, and checked for safety only.\n";
-  }
-  if (result.interrupted) text += "Interrupted.\n";
-  return text;
-}
-
-std::string ShowVerdict(const HuntResult& result, const internal::Verdict& verdict,
-                        const Style& style) {
-  const RunTotals& totals = result.totals;
-  if (totals.runs == 0 && result.findings.empty()) {
-    // The corpus alone can decide a hunt.
-    if (!verdict.passed() && verdict.code != internal::kViolationFound)
-      return "No run finished, so the hunt is undecided.\n";
-    return result.unfinished.empty() && !result.interrupted ? "No new runs were tried.\n"
-                                                            : "No new run finished.\n";
-  }
-  if (!result.findings.empty()) {
-    const std::string violating = Counted(result.findings.size(), "run violates", "runs violate");
-    std::string text = Colored(style.red, violating + " an invariant.", style);
-    for (const Finding& extra : result.extra) {
-      text += " Another job executed run " + std::to_string(extra.run) + " (run seed " +
-              std::to_string(extra.outcome.seed) + "), which violates " +
-              extra.outcome.violation->invariant + ".";
-    }
-    return text + "\n";
-  }
-  if (!result.nondeterministic.empty()) return "";
-  std::vector<std::string> buts;
-  if (totals.performance.has_load == Performance::kLoadEndedEarly)
-    buts.emplace_back("the load ended early");
-  if (totals.undecided > 0)
-    buts.push_back(Counted(totals.undecided, "run is", "runs are") + " undecided");
-  if (!result.unfinished.empty()) {
-    buts.push_back(Counted(result.unfinished.size(), "run was", "runs were") + " not finished");
-  }
-  for (const internal::Caveat& caveat : verdict.caveats) {
-    if (!caveat.brief.empty() && std::ranges::find(buts, caveat.brief) == buts.end())
-      buts.push_back(caveat.brief);
-  }
-  const std::string but = absl::StrJoin(buts, ", and ");
-  if (but.empty()) return Colored(style.green, "Nothing found.", style) + "\n";
-  return Colored(style.yellow, "Nothing found, but " + but + ": see above.", style) + "\n";
-}
-
-std::string ShowCost(const HuntResult& result, const HuntState& state) {
-  if (state.counts.runs == 0) return "";
-  return "It took " + ShowSpan(static_cast<std::int64_t>(state.core_seconds * 1e6)) +
-         " of CPU time. The shortest run had " + WithCommas(result.totals.fewest_events) +
-         " events.\n";
 }
 
 std::string ShowCheckpoint(const ExploreCheckpoint& checkpoint) {
@@ -356,84 +534,23 @@ std::string ShowPlan(const HuntResult& measured, const HuntPlan& plan, std::uint
   return text;
 }
 
-std::string ShowUnrepeated(const HuntResult& result) {
-  if (result.totals.runs == 0) return "";
-  if (result.repetitions.same_process == 0) {
-    return "No run was repeated, so determinism was not checked.\n";
-  }
-  std::string text;
-  for (const std::string& unseen : result.repetitions.unseen) {
-    text += "Dependence on " + unseen +
-            " was not checked: a second process has the same values (address " +
-            "randomization is off, or the program is not position-independent).\n";
-  }
-  return text;
-}
-
-std::string ShowRepetitions(const HuntResult& result, std::chrono::duration<double> threads_time) {
-  const Repetitions& repetitions = result.repetitions;
-  if (repetitions.same_process == 0) return "";
-  const auto share = [](double part, double whole) {
-    return Decimal("%.1f%%", whole > 0 ? 100 * part / whole : 0.0);
-  };
-  std::string text = "To check determinism, " +
-                     Counted(repetitions.same_process, "run was", "runs were") + " repeated (" +
-                     share(static_cast<double>(repetitions.same_process),
-                           static_cast<double>(result.totals.runs)) +
-                     " of all, in " + share(repetitions.time.count(), threads_time.count()) +
-                     " of the time), after another run";
-  if (repetitions.second_process == repetitions.same_process) {
-    text += " and in a second process";
+void PrintSummary(const HuntSummary& summary, const internal::Verdict& verdict,
+                  const SummaryOutput& output) {
+  if (output.format == "json") {
+    Json json = internal::SummaryToJson(summary, verdict);
+    json.update(output.more_keys);
+    std::cout << JsonLine(Json{{"hunt", std::move(json)}}) << "\n";
+  } else if (output.format == "junit") {
+    WriteJunit(output.program.name() + " hunt", internal::CasesOf(summary, verdict), std::cout);
   } else {
-    text += ", " +
-            (repetitions.second_process == 0 ? "none" : WithCommas(repetitions.second_process)) +
-            " in a second process";
+    std::cout << ShowSummary(summary, verdict, output);
   }
-  if (!repetitions.no_second_process.empty()) text += ": " + repetitions.no_second_process;
-  text += ".\n";
-  if (!result.nondeterministic.empty()) return text;
-  text += "All repetitions gave the same result.\n";
-  if (repetitions.second_opinions == 0) return text;
-  return text + "The offline history checker rechecked " +
-         Counted(repetitions.second_opinions, "run", "runs") + " and agrees.\n";
-}
-
-std::string ShowNondeterminism(const HuntResult& result,
-                               const std::optional<RunDifference>& difference, const Style& style) {
-  if (result.nondeterministic.empty()) return "";
-  const Nondeterminism& first = result.nondeterministic.front();
-  if (first.where == RepeatedIn::kSecondOpinion) {
-    return Colored(style.red, "Two checkers disagree.", style) + "\nRun seed " +
-           std::to_string(first.run_seed) + ": " + first.what + ".\nThis is a bug in Stampede" +
-           internal::Hint(", or HistoryOf depends on more than its arguments", "") +
-           ".\n`replay` with --history writes the history, for `check`.\n";
+  std::cout << std::flush;
+  // A hunt that stops at its first finding has had no chance to reach everything.
+  if (output.has_stopped_at_finding && verdict.code != kNeverReached) return;
+  for (const internal::Caveat& caveat : verdict.caveats) {
+    if (caveat.code == kNeverReached) LogError(caveat.text);
   }
-  if (first.where == RepeatedIn::kAlone) {
-    return Colored(style.red, "State left by one run changes another.", style) + "\nRun seed " +
-           std::to_string(first.run_seed) + ": " + first.what +
-           ".\nA step may depend only on its state and its input: " +
-           internal::Hint(
-               "no static variables. Or a step\nhas corrupted memory: build with "
-               "-fsanitize=address.\n",
-               "no global variables,\nnot even in the libraries that it calls.\n");
-  }
-  std::string text = Colored(style.red,
-                             "The protocol is not deterministic: " +
-                                 Counted(result.nondeterministic.size(), "run", "runs") +
-                                 " gave a different result when repeated.",
-                             style) +
-                     "\nRun seed " + std::to_string(first.run_seed);
-  if (first.where == RepeatedIn::kSecondProcess) text += ", repeated in a second process";
-  const std::string where =
-      difference.has_value()
-          ? Show(*difference)
-          : "further repetitions agreed with each other.\nAn earlier run may have left state "
-            "behind" +
-                std::string(internal::Hint(": in a static that is initialized once,\nor in a "
-                                           "member of an invariant that its Start does not reset.",
-                                           "."));
-  return text + ": " + where +
-         "\nA step may depend only on its state and its input: " + UsualSourcesOfChance() + ".\n";
 }
 
 }  // namespace stampede

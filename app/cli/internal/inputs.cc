@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/trace.h"
@@ -167,14 +168,6 @@ std::string QuotedOptions(const HuntDescription& hunt) {
   return hunt.options.empty() ? "" : " " + ShellWords(hunt.options);
 }
 
-absl::StatusOr<std::shared_ptr<const ProtocolDriver>> ProtocolOfHunt(
-    const HuntDescription& hunt, const ProtocolRegistry& protocols) {
-  if (hunt.outline.has_value()) return internal::DriverOfOutline(hunt.protocol, *hunt.outline);
-  const auto found = protocols.Find(hunt.protocol);
-  if (!found.ok()) return found.status();
-  return std::shared_ptr<const ProtocolDriver>(*found, [](const ProtocolDriver*) {});
-}
-
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
                                      const ProtocolRegistry& protocols, const Program& program,
                                      const std::string& out) {
@@ -186,8 +179,9 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
   std::string options = PlaceholderOfProgram(hunt, protocols);
   if (options.empty() && hunt.protocol != protocols.default_protocol().name())
     options = " --protocol " + ShellWord(hunt.protocol);
+  merged->replay_options = options + QuotedOptions(hunt);
   const auto replay = [&](std::uint64_t run_seed) {
-    return program.Recorded("replay " + std::to_string(run_seed) + options + QuotedOptions(hunt));
+    return program.Recorded("replay " + std::to_string(run_seed) + merged->replay_options);
   };
   for (RecordedFinding& finding : merged->findings) {
     finding.replay_command = replay(finding.run_seed);
@@ -204,6 +198,7 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
     each.report->shrunk_command = program.Recorded("replay " + file);
     each.report->save_command = program.Recorded("save " + file);
   }
+  AddLimitsToCommands(*merged);
   const std::size_t arguments = hunt.command.find(' ');
   if (arguments != std::string::npos) {
     hunt.command = program.Recorded(ShellWords(hunt.command.substr(arguments)));

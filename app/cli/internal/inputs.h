@@ -81,9 +81,6 @@ absl::StatusOr<const ProtocolDriver*> ProtocolOf(const NamedRun& run,
 absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
                                      const ProtocolRegistry& protocols, const Program& program,
                                      const std::string& out = "");
-// The protocol as the hunt has stored it. For a hunt of an earlier version, one of `protocols`.
-absl::StatusOr<std::shared_ptr<const ProtocolDriver>> ProtocolOfHunt(
-    const HuntDescription& hunt, const ProtocolRegistry& protocols);
 // The hunt's run options, ready to append to a command. Each word is quoted again, because the
 // options come from a file.
 std::string QuotedOptions(const HuntDescription& hunt);

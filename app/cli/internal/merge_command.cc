@@ -2,144 +2,22 @@
 #include <algorithm>
 #include <fstream>
 #include <iostream>
-#include <set>
 
-#include "absl/strings/str_replace.h"
-#include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
-#include "stampede/hunt/internal/hunt_cases.h"
-#include "stampede/hunt/internal/stored_verdict.h"
+#include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/runs/demands.h"
-#include "stampede/hunt/runs/hunt_summary.h"
 
 namespace stampede {
 namespace {
 
-// The faults that the hunt could draw. Folders of earlier versions do not record them; then all
-// faults count as possible, provided that some fault occurred.
-std::vector<std::string> PossibleFaultsOf(const HuntState& state) {
-  std::vector<std::string> possible = state.possible_faults;
-  const std::vector<NamedTally>& faults = state.counts.named.faults;
-  const bool any = std::any_of(faults.begin(), faults.end(),
-                               [](const NamedTally& fault) { return fault.tally.times > 0; });
-  if (!possible.empty() || !any) return possible;
-  for (const NamedTally& fault : faults) possible.push_back(fault.name);
-  return possible;
-}
-
-internal::Verdict VerdictOn(const MergedHunt& merged, const ProtocolDriver& protocol,
-                            const Program& program, internal::HuntDemands demands) {
-  demands.replay_command = [&](std::uint64_t run_seed) {
-    return program.Typed("replay " + std::to_string(run_seed) + " --protocol " +
-                         ShellWord(merged.hunt.protocol) + QuotedOptions(merged.hunt));
-  };
-  return internal::VerdictOn(merged, protocol, demands);
-}
-
-std::vector<internal::OverviewRow> OverviewOf(const MergedHunt& merged) {
-  std::vector<internal::FailedRun> failed;
-  for (const RecordedFinding& finding : merged.findings) {
-    if (finding.outcome.has_value())
-      failed.push_back({finding.run_seed, *finding.outcome->violation, finding.role});
-  }
-  return internal::OverviewOf(failed);
-}
-
-// The group's report, or what is known without one.
-FindingReport ReportOf(const MergedGroup& each) {
-  FindingReport report = each.report.value_or(FindingReport());
-  if (!each.report.has_value()) {
-    Violation& violation = report.outcome.violation.emplace();
-    violation.invariant = each.group.invariant;
-    violation.summary = each.group.summary;
-  }
-  report.signature = each.group.signature;
-  report.replay_command = each.group.replay_command;
-  return report;
-}
-
-std::string ShowGroups(const MergedHunt& merged, const std::string& out, const Style& style) {
-  std::string text;
-  for (const MergedGroup& each : merged.groups) {
-    const RecordedGroup& group = each.group;
-    text += "\n" + std::string(style.bold) + std::string(style.red) + "VIOLATION " +
-            OneLine(group.invariant) + std::string(style.plain) + "\n  " + OneLine(group.summary) +
-            "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
-            ", shown by run " + std::to_string(group.run) + "\n";
-    if (each.is_allowed) text += "  Known to the corpus, and allowed by --allow-known\n";
-    if (each.folder.empty()) {
-      text += "  Its report has not been written yet\n";
-    } else {
-      const std::string folder = out.empty() ? each.folder : out + "/groups/" + group.id;
-      text += "  Report:      " + OneLine(folder) + "/story.txt" +
-              (group.actions > 0 ? ", " + std::to_string(group.actions) + " actions" : "") + "\n";
-    }
-    for (const std::string& line : CommandsOf(ReportOf(each))) text += "  " + line + "\n";
-  }
-  return text;
-}
-
-std::string ShowMerged(const MergedHunt& merged, const internal::Verdict& decided,
-                       const ProtocolDriver& protocol, const std::string& out,
-                       const Program& program, const Style& style) {
-  const HuntResult result = internal::AsOneResult(merged, protocol);
-  const HuntDescription& hunt = merged.hunt;
-  std::string text = "Hunt of " + OneLine(protocol.title()) + ": hunt seed " +
-                     std::to_string(hunt.hunt_seed) +
-                     (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) + ", " +
-                     Counted(merged.folders, "directory", "directories") + ", " +
-                     WithCommas(merged.ended) + " finished\n";
-  const NamedTotals& totals = merged.state.counts.named;
-  std::string verdict = ShowVerdict(result, decided, style);
-  const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
-  if (!merged.damaged.empty()) {
-    // The damaged files may have held findings.
-    if (result.findings.empty()) verdict.clear();
-    verdict += warning("Some files are missing, so there may be more findings.") + "\n";
-  }
-  text += ShowCaveats(decided.caveats, style) +
-          (result.totals.runs == 0
-               ? ""
-               : ShowNeverCameUp(totals, PossibleFaultsOf(merged.state), protocol, style)) +
-          ShowCoverage(result.totals, protocol) + ShowRunsMade(result, decided, merged.state);
-  text += "It took " + ShowSpan(static_cast<std::int64_t>(merged.state.core_seconds * 1e6)) +
-          " of CPU time.\n";
-  for (const std::string& unread : merged.unread) text += "Not read: " + OneLine(unread) + "\n";
-  if (merged.builds.size() > 1) {
-    text +=
-        warning(std::to_string(merged.builds.size()) +
-                " different builds executed these runs: one run seed may give different runs.") +
-        "\n";
-  }
-  if (!merged.made_twice.empty()) {
-    text += "Counted twice, because they are in more than one directory: runs " +
-            ShowRanges(merged.made_twice) + "\n";
-  }
-  if (!merged.not_covered.empty()) {
-    text +=
-        warning(WithCommas(merged.not_covered.size()) + " runs are not covered:") + " " +
-        ShowRanges(merged.not_covered) + "\n  Run them, each range in its own directory: " +
-        program.Typed("hunt " + ShellWord(hunt.protocol) + " --seed " +
-                      std::to_string(hunt.hunt_seed) + QuotedOptions(hunt) + " --runs " +
-                      ShowRange(merged.not_covered.ranges().front()) + " --keep-going --out DIR") +
-        "\n";
-  }
-  text += verdict + ShowGroups(merged, out, style);
-  if (merged.findings.empty()) return text;
-  const RecordedFinding& any = merged.findings.front();
-  const std::string seed = "replay " + std::to_string(any.run_seed);
-  return text +
-         ShowOverview(OverviewOf(merged),
-                      absl::StrReplaceAll(any.replay_command, {{seed, "replay SEED --shrunk"}}));
-}
-
 // Lists the folders whose hunts have not ended, the one with the oldest progress first.
-std::string ShowNotEnded(const MergedHunt& merged) {
+std::string ShowNotEnded(const HuntSummary& summary) {
   constexpr std::size_t kMost = 10;
-  auto folders = merged.not_ended;
+  auto folders = summary.not_ended;
   if (folders.empty()) return "";
   std::stable_sort(folders.begin(), folders.end(),
                    [](const auto& a, const auto& b) { return a.second < b.second; });
@@ -156,56 +34,6 @@ std::string ShowNotEnded(const MergedHunt& merged) {
   return text;
 }
 
-Json MergedToJson(const MergedHunt& merged, const internal::Verdict& verdict,
-                  const ProtocolDriver& protocol, const std::vector<std::string>& required) {
-  Json json = HuntToJson(internal::AsOneResult(merged, protocol), merged.hunt.hunt_seed,
-                         std::chrono::duration<double>(merged.state.seconds), protocol);
-  json["core_seconds"] = merged.state.core_seconds;
-  json["shrink_seconds"] = merged.state.shrink_seconds;
-  json["overview"] = ToJson(OverviewOf(merged));
-  json["known_failing"] = merged.state.conditions.value_or(HuntConditions()).corpus.failing.size();
-  json["folders"] = merged.folders;
-  json["ended"] = merged.ended;
-  json["made"] = RangesToJson(merged.state.made);
-  json["not_covered"] = RangesToJson(merged.not_covered);
-  json["made_twice"] = RangesToJson(merged.made_twice);
-  json["unread"] = merged.unread;
-  json["damaged"] = merged.damaged;
-  json["never_reached"] = NeverCameUp(required, merged.state.counts.named);
-  internal::AddKeys(verdict, json);
-  json["groups"] = Json::array();
-  for (const MergedGroup& each : merged.groups) {
-    Json group = ToJson(each.group);
-    group["count"] = each.count;
-    group["allowed"] = each.is_allowed;
-    group["folder"] = each.folder;
-    if (each.report.has_value() && !each.report->shrunk_command.empty())
-      group["shrunk_command"] = each.report->shrunk_command;
-    json["groups"].push_back(std::move(group));
-  }
-  return Json{{"hunt", std::move(json)}};
-}
-
-void WriteMergedAsJunit(const MergedHunt& merged, const internal::Verdict& verdict,
-                        const ProtocolDriver& protocol, const Program& program) {
-  std::vector<FindingReport> reports;
-  std::set<std::string> allowed;
-  for (const MergedGroup& each : merged.groups) {
-    if (each.is_allowed) allowed.insert(each.group.signature);
-    reports.push_back(ReportOf(each));
-  }
-  const HuntConditions conditions = merged.state.conditions.value_or(HuntConditions());
-  WriteJunit(program.name() + " hunt",
-             internal::CasesOf({.protocol = protocol.name(),
-                                .result = internal::AsOneResult(merged, protocol),
-                                .verdict = verdict,
-                                .reports = reports,
-                                .allowed = allowed,
-                                .corpus = conditions.corpus,
-                                .seconds = merged.state.seconds}),
-             std::cout);
-}
-
 // The options of both commands.
 struct MergeOptions {
   std::vector<std::string> folders;
@@ -216,37 +44,58 @@ struct MergeOptions {
   std::string format = "human";
 };
 
+absl::StatusOr<HuntSummary> ReadSummary(const MergeOptions& options,
+                                        const CommandContext& context) {
+  auto summary = ReadHunts(options.folders, context.protocols, context.program, options.out);
+  if (!summary.ok()) return summary;
+  const absl::Status status = internal::CompleteSummary(*summary, context.protocols);
+  return status.ok() ? std::move(summary) : status;
+}
+
+// Returns the exit code of the verdict.
+int PrintStoredHunt(const HuntSummary& summary, const MergeOptions& options,
+                    const Program& program) {
+  const HuntDescription& hunt = summary.hunt;
+  const auto replay = [&](const std::string& run) {
+    return program.Typed("replay " + run + summary.replay_options + QuotedLimits(hunt.limits));
+  };
+  const internal::Verdict verdict = internal::VerdictOn(
+      summary, [&](std::uint64_t run_seed) { return replay(std::to_string(run_seed)); },
+      options.exit_zero);
+  if (options.format == "human") {
+    std::cout << "Hunt of " << OneLine(summary.outline().title) << ": hunt seed " << hunt.hunt_seed
+              << (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) << ", "
+              << Counted(summary.folders, "directory", "directories") << ", "
+              << WithCommas(summary.ended) << " finished\n";
+  }
+  PrintSummary(summary, verdict,
+               {.program = program,
+                .format = options.format,
+                .replay_command = replay("SEED --shrunk"),
+                .merged_folder = options.out});
+  return verdict.code;
+}
+
 int Merge(const MergeOptions& options, const CommandContext& context) {
-  const auto merged = ReadHunts(options.folders, context.protocols, context.program, options.out);
-  if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = ProtocolOfHunt(merged->hunt, context.protocols);
-  if (!protocol.ok()) return RefuseInput(protocol.status());
-  internal::HuntDemands demands = internal::StoredDemands(*merged, **protocol);
-  const auto allowance =
-      options.allow_undecided.empty() ? demands.allowance : ParseAllowance(options.allow_undecided);
-  if (!allowance.ok()) return RefuseInput(allowance.status(), "--allow-undecided");
-  auto required = ParseRequired(options.required, **protocol, PossibleFaultsOf(merged->state));
-  if (!required.ok()) return RefuseInput(required.status(), "--require");
-  if (options.required.empty()) required = merged->state.required;
-  const auto status = WriteMerged(*merged, options.out, &ListenForInterrupts());
+  auto summary = ReadSummary(options, context);
+  if (!summary.ok()) return RefuseInput(summary.status());
+  // The options go into the merged directory, so that it has the verdict of this command.
+  HuntState& state = summary->state;
+  if (!options.allow_undecided.empty()) {
+    const auto allowance = ParseAllowance(options.allow_undecided);
+    if (!allowance.ok()) return RefuseInput(allowance.status(), "--allow-undecided");
+    if (state.conditions.has_value()) state.conditions->allow_undecided = options.allow_undecided;
+  }
+  if (!options.required.empty()) {
+    auto required = ParseRequired(options.required, summary->hunt.protocol,
+                                  summary->outline().marks, state.possible_faults);
+    if (!required.ok()) return RefuseInput(required.status(), "--require");
+    state.required = *std::move(required);
+  }
+  const auto status = WriteMerged(*summary, options.out, &ListenForInterrupts());
   if (absl::IsCancelled(status)) return kWasInterrupted;
   if (!status.ok()) return RefuseInput(status);
-  if (options.exit_zero) demands.wish = internal::Evidence::Wish::kEither;
-  demands.allowance = *allowance;
-  demands.required = *required;
-  const internal::Verdict verdict = VerdictOn(*merged, **protocol, context.program, demands);
-  if (options.format == "json") {
-    std::cout << JsonLine(MergedToJson(*merged, verdict, **protocol, *required)) << "\n";
-  } else if (options.format == "junit") {
-    WriteMergedAsJunit(*merged, verdict, **protocol, context.program);
-  } else {
-    std::cout << ShowMerged(*merged, verdict, **protocol, options.out, context.program,
-                            StyleOfOutput());
-  }
-  for (const internal::Caveat& caveat : verdict.caveats) {
-    if (caveat.code == kNeverReached) LogError(caveat.text);
-  }
-  return verdict.code;
+  return PrintStoredHunt(*summary, options, context.program);
 }
 
 int ShowStatusOfSearch(std::istream& file, const MergeOptions& options) {
@@ -273,20 +122,11 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
       file && options.folders.size() == 1) {
     return ShowStatusOfSearch(file, options);
   }
-  const auto merged = ReadHunts(options.folders, context.protocols, context.program);
-  if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = ProtocolOfHunt(merged->hunt, context.protocols);
-  if (!protocol.ok()) return RefuseInput(protocol.status());
-  const internal::Verdict verdict =
-      VerdictOn(*merged, **protocol, context.program, internal::StoredDemands(*merged, **protocol));
-  if (options.format == "json") {
-    std::cout << JsonLine(MergedToJson(*merged, verdict, **protocol, merged->state.required))
-              << "\n";
-  } else {
-    std::cout << ShowMerged(*merged, verdict, **protocol, "", context.program, StyleOfOutput())
-              << ShowNotEnded(*merged);
-  }
-  return merged->damaged.empty() ? kNothingFound : kBadInput;
+  const auto summary = ReadSummary(options, context);
+  if (!summary.ok()) return RefuseInput(summary.status());
+  PrintStoredHunt(*summary, options, context.program);
+  if (options.format == "human") std::cout << ShowNotEnded(*summary);
+  return summary->damaged.empty() ? kNothingFound : kBadInput;
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include "stampede/hunt/folder/hunt_page.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/merge.h"
-#include "stampede/hunt/internal/stored_verdict.h"
+#include "stampede/hunt/internal/evidence.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/other_formats.h"
@@ -208,18 +208,15 @@ int ReportHunt(const ReportOptions& options) {
   const ProtocolRegistry& protocols = options.context.protocols;
   const auto folders = FindHunts(options.runs);
   if (!folders.ok()) return RefuseInput(folders.status());
-  const auto merged = ReadHunts(options.runs, protocols, options.context.program);
+  auto merged = ReadHunts(options.runs, protocols, options.context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto protocol = ProtocolOfHunt(merged->hunt, protocols);
-  const std::string title = "Hunt of " + (protocol.ok() ? std::string((*protocol)->title())
-                                                        : std::string(merged->hunt.protocol));
+  const bool has_outline = internal::CompleteSummary(*merged, protocols).ok();
+  const std::string title =
+      "Hunt of " + (has_outline ? merged->outline().title : merged->hunt.protocol);
   const std::string folder = options.out == "-" ? "" : fs::path(options.out).parent_path().string();
   const std::string text = HuntPage(
       *merged, folders->size() == 1 ? ReadProgress(folders->front()) : std::vector<HuntState>(),
-      title, folder,
-      protocol.ok()
-          ? internal::VerdictOn(*merged, **protocol, internal::StoredDemands(*merged, **protocol))
-          : internal::Decide({.violations = merged->findings.size()}));
+      title, folder, internal::VerdictOn(*merged));
   const int written = WriteReport(text, options);
   return FirstOf(written, merged->damaged.empty() ? kNothingFound : kBadInput);
 }

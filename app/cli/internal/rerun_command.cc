@@ -1,8 +1,13 @@
 // `stampede rerun`: repeats the failing runs of a hunt with this build. No rule can tell which of
 // them are one bug, but a fix can: those that still fail have another.
+#include <algorithm>
+#include <filesystem>
 #include <iostream>
+#include <map>
+#include <set>
 
 #include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/json.h"
 
@@ -19,6 +24,35 @@ struct RerunOptions {
   ChildOptions children;
 };
 
+// The program is loaded before the directory is read, so these options cannot be restored.
+absl::Status CompareNodeOptions(const HuntDescription& hunt, const Program& program) {
+  std::string missing;
+  for (const auto& [name, value] : hunt.node_options) {
+    const auto given = program.node_options().find(name);
+    if (given == program.node_options().end()) {
+      missing += " " + ShellWord(name) + " " + ShellWord(value);
+    } else if (given->second != value) {
+      LogInfo(name + " " + given->second + " replaces the hunt's " + OneLine(value));
+    }
+  }
+  if (missing.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError("its runs depend on more options: add" + OneLine(missing));
+}
+
+// The hunt's options, in which the files that it started from are found from any directory.
+std::string OptionsFromHere(const HuntDescription& hunt) {
+  namespace fs = std::filesystem;
+  std::string options;
+  bool is_file = false;
+  for (std::string word : SplitShellWords(hunt.options)) {
+    std::error_code unknown;
+    if (is_file && !fs::exists(word, unknown)) word = fs::path(hunt.start_directory) / word;
+    is_file = word == "--from";
+    options += " " + ShellWord(word);
+  }
+  return options;
+}
+
 // The runs that the hunt's options select.
 absl::StatusOr<ChosenRuns> OpenRunsOfHunt(const HuntDescription& hunt, const std::string& defect,
                                           const CommandContext& context) {
@@ -27,27 +61,88 @@ absl::StatusOr<ChosenRuns> OpenRunsOfHunt(const HuntDescription& hunt, const std
         std::string(found.status().message()) +
         ". Use the program that hunted, with the same --node, --cluster or --maelstrom");
   }
-  return OpenRunsOf(context.program, context.protocols, hunt.protocol, hunt.options, defect);
+  return OpenRunsOf(context.program, context.protocols, hunt.protocol, OptionsFromHere(hunt),
+                    defect);
+}
+
+// Whether the runs start as those of the hunt did. The id of its build has a digest of that start.
+bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const RerunOptions& options,
+                  const CommandContext& context) {
+  if (chosen.start.empty()) return true;
+  std::string digest = chosen.start_digest;
+  if (!options.defect.empty()) {  // the digest covers the defect
+    const auto as_hunted = OpenRunsOfHunt(summary.hunt, "", context);
+    if (as_hunted.ok()) digest = as_hunted->start_digest;
+  }
+  return std::ranges::all_of(summary.builds, [&](const std::string& build) {
+    return build.find("scenario-" + digest) != std::string::npos;
+  });
+}
+
+// The limits for each value of RecordedFinding::limits. A resumed or merged hunt may have several.
+using LimitsByText = std::map<std::optional<std::string>, ChildOptions>;
+absl::StatusOr<LimitsByText> RestoreAllLimits(const std::vector<RecordedFinding>& findings,
+                                              const ChildOptions& own,
+                                              const CommandContext& context) {
+  LimitsByText limits = {{std::nullopt, own}};
+  std::set<std::string> notes;
+  for (const RecordedFinding& finding : findings) {
+    if (!finding.limits.has_value() || limits.contains(finding.limits)) continue;
+    const auto restored = RestoreLimits(*finding.limits, own, context);
+    if (!restored.ok()) return restored.status();
+    limits.emplace(finding.limits, restored->children);
+    notes.insert(restored->notes.begin(), restored->notes.end());
+  }
+  for (const std::string& note : notes) LogInfo(note);
+  return limits;
+}
+
+// Why it means nothing that the finding's run passes now; "" if it does mean something.
+std::string DoubtAboutLimit(const RecordedFinding& finding, const Executor& executor,
+                            const CommandContext& context) {
+  const std::string flag = LimitBehind(*finding.outcome->violation);
+  if (flag.empty()) return "";
+  if (executor.in_process())
+    return flag + " has no effect on runs in this process, as with --in-process.";
+  if (flag == "--memory" && !HoldsMemoryLimit())
+    return "--memory has no effect in a build with a sanitizer.";
+  if (UnknownLimitOf(finding, context).empty()) return "";
+  return "The hunt's " + flag +
+         " is unknown, because an earlier version wrote the directory. Pass " + flag +
+         " with the value that the hunt had.";
 }
 
 struct Repeated {
   std::uint64_t runs = 0;
   std::vector<Finding> failing;
-  std::vector<std::uint64_t> undecided;  // run seeds
+  std::optional<std::string> limits_of_first;  // of `failing`
+  std::vector<std::uint64_t> undecided;        // run seeds
+  std::set<std::string> doubts;                // why some of those are undecided
 };
 
 absl::StatusOr<Repeated> Repeat(const std::vector<RecordedFinding>& findings,
-                                const SeededRuns& runs, const Executor& executor) {
+                                const ChosenRuns& chosen, const LimitsByText& limits,
+                                bool has_same_start, const CommandContext& context) {
   Repeated repeated;
   ProgressLine line;
   for (const RecordedFinding& finding : findings) {
     if (ListenForInterrupts()) break;
-    auto made = executor.MakeRun(runs, finding.run_seed);
+    const Executor executor = limits.at(finding.limits).executor();
+    auto made = executor.MakeRun(*chosen.runs, finding.run_seed);
     if (!made.ok()) return made.status();
     ++repeated.runs;
-    if (made->outcome.undecided) repeated.undecided.push_back(finding.run_seed);
-    if (made->outcome.violation.has_value())
+    if (made->outcome.violation.has_value()) {
+      if (repeated.failing.empty()) repeated.limits_of_first = finding.limits;
       repeated.failing.push_back({finding.run, std::move(made->outcome)});
+    } else {
+      const std::string doubt = has_same_start
+                                    ? DoubtAboutLimit(finding, executor, context)
+                                    : OneLine(chosen.start) +
+                                          " no longer gives the start that the hunt had, so these "
+                                          "are other runs. Restore it, or hunt again.";
+      if (!doubt.empty()) repeated.doubts.insert(doubt);
+      if (!doubt.empty() || made->outcome.undecided) repeated.undecided.push_back(finding.run_seed);
+    }
     line.Update([&](auto) {
       return WithCommas(repeated.runs) + " of " + WithCommas(findings.size()) + " runs, " +
              WithCommas(repeated.failing.size()) + " still fail";
@@ -70,7 +165,8 @@ std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
     text += Counted(repeated.undecided.size(), "run is", "runs are") +
             " undecided, such as run seed " + std::to_string(repeated.undecided[0]) + ".\n";
   }
-  if (failing > 0) return text;
+  for (const std::string& doubt : repeated.doubts) text += "  " + doubt + "\n";
+  if (failing > 0 || !repeated.undecided.empty()) return text;
   return text +
          "That does not prove the fix: an edit can move a seed off its bug. Only a new hunt "
          "decides.\n";
@@ -83,20 +179,33 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   if (!merged.ok()) return RefuseInput(merged.status());
   const auto chosen = OpenRunsOfHunt(merged->hunt, options.defect, context);
   if (!chosen.ok()) return RefuseInput(chosen.status(), "the options of the hunt");
-  if (std::erase_if(merged->findings, [](const auto& one) { return !one.outcome.has_value(); }) > 0)
+  if (const auto status = CompareNodeOptions(merged->hunt, context.program); !status.ok())
+    return RefuseInput(status, "the options of the hunt");
+  // These failures of the hunt are not repeated, so they must not count as cleared.
+  const bool was_nondeterministic =
+      std::erase_if(merged->findings, [](const auto& one) { return !one.outcome.has_value(); }) > 0;
+  if (was_nondeterministic)
     LogInfo("runs that were not deterministic are left out: only a new hunt checks that");
-  const auto repeated = Repeat(merged->findings, *chosen->runs, options.children.executor());
+  const bool had_failing_entry = std::ranges::any_of(
+      merged->conditions().corpus.failing, [](const auto& entry) { return !entry.is_allowed; });
+  if (had_failing_entry)
+    LogInfo("the corpus entries that failed in the hunt are left out: `corpus list` checks them");
+  const auto restored = RestoreAllLimits(merged->findings, options.children, context);
+  if (!restored.ok()) return RefuseInput(restored.status());
+  const auto repeated = Repeat(merged->findings, *chosen, *restored,
+                               HasSameStart(*merged, *chosen, options, context), context);
   if (!repeated.ok()) return ReportFailure(repeated.status());
 
   int exit_code = repeated->failing.empty() ? kNothingFound : kViolationFound;
   for (const std::string& unread : merged->unread) LogError("not read: " + unread);
   if (!merged->damaged.empty() || !merged->unread.empty())
     exit_code = FirstOf(exit_code, kBadInput);
-  if (!repeated->undecided.empty()) exit_code = FirstOf(exit_code, kUndecided);
+  if (!repeated->undecided.empty() || was_nondeterministic || had_failing_entry)
+    exit_code = FirstOf(exit_code, kUndecided);
   if (repeated->runs < merged->findings.size()) exit_code = FirstOf(exit_code, kWasInterrupted);
 
   const ShrinkLimits limits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)};
-  const FindingReporter reporter(context.program, *chosen, options.children,
+  const FindingReporter reporter(context.program, *chosen, restored->at(repeated->limits_of_first),
                                  options.no_shrink ? std::nullopt : std::optional(limits));
   if (!repeated->failing.empty() && !ListenForInterrupts()) {
     if (human && !options.no_shrink)
@@ -120,6 +229,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   Json json = {{"runs", repeated->runs},
                {"failing", Json::array()},
                {"undecided", repeated->undecided.size()},
+               {"why_undecided", repeated->doubts},
                {"overview", ToJson(overview)},
                {"exit_code", exit_code}};
   for (const Finding& finding : repeated->failing)

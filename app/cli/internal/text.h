@@ -67,7 +67,9 @@ class Program {
   explicit Program(std::string_view typed, std::string_view node = "",
                    const std::string& option = "--node",
                    const std::map<std::string, std::string>& with_node = {})
-      : typed_(typed), node_(node.empty() ? "" : " " + option + " " + ShellWord(node)) {
+      : typed_(typed),
+        node_(node.empty() ? "" : " " + option + " " + ShellWord(node)),
+        node_options_(with_node) {
     for (const auto& [name, value] : with_node) node_ += " " + name + " " + ShellWord(value);
   }
 
@@ -84,6 +86,7 @@ class Program {
   // The last part of the path.
   std::string name() const { return typed_.substr(typed_.find_last_of('/') + 1); }  // npos + 1 is 0
   const std::string& typed() const { return typed_; }
+  const std::map<std::string, std::string>& node_options() const { return node_options_; }
 
  private:
   // After the command's name, where it is an option whatever follows.
@@ -93,6 +96,7 @@ class Program {
 
   std::string typed_;
   std::string node_;
+  std::map<std::string, std::string> node_options_;
 };
 
 // Escapes text for a terminal. Control characters other than tabs and line breaks, and marks that

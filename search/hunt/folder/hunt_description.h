@@ -3,6 +3,7 @@
 #define STAMPEDE_HUNT_FOLDER_HUNT_DESCRIPTION_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -36,8 +37,14 @@ struct HuntDescription {
   std::string command;                          // the command that began the hunt
   std::string began;                            // UTC
   std::optional<ProtocolOutline> outline = {};  // earlier versions stored none
+  // The latest --step-timeout and --memory in command-line form; "": the defaults. Earlier versions
+  // stored none. Unlike `options`, they may change when the hunt resumes.
+  std::optional<std::string> limits = {};
+  std::map<std::string, std::string> node_options = {};  // those that go with --maelstrom
+  std::string start_directory = {};  // the working directory, if `options` name a file
   STAMPEDE_FIELDS(HuntDescription, version, protocol, options, hunt_seed, runs, shard, repeat_every,
-                  build, several_builds, stampede, command, began, outline)
+                  build, several_builds, stampede, command, began, outline, limits, node_options,
+                  start_directory)
 
   RunRange part() const {
     return shard.has_value() ? PartOf(runs, shard->index, shard->count) : runs;

@@ -90,15 +90,17 @@ absl::Status HuntFolder::Compare(const HuntDescription& hunt, const Options& opt
   if (const std::string difference = DifferenceOf(there, hunt); !difference.empty()) {
     return absl::FailedPreconditionError(not_gone_on + difference);
   }
-  if (there.build == hunt.build) return absl::OkStatus();
-  if (!options.any_build) {
+  const bool is_other_build = there.build != hunt.build;
+  if (is_other_build && !options.any_build) {
     return absl::FailedPreconditionError(
         not_gone_on + "it was started by another build (" + there.build + ", this is " +
         hunt.build + "), whose runs may differ; use --resume-with-this-build to resume anyway");
   }
+  if (!is_other_build && there.limits == hunt.limits) return absl::OkStatus();
   there.build = hunt.build;
   there.outline = hunt.outline;
-  there.several_builds = true;
+  there.limits = hunt.limits;
+  there.several_builds |= is_other_build;
   return WriteFile(path_ + "/" + kHuntFile, JsonText(ToJson(there)));
 }
 

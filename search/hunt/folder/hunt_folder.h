@@ -69,7 +69,8 @@ class HuntFolder {
  private:
   HuntFolder() = default;
   absl::Status Begin(const HuntDescription& hunt, const Options& options);
-  // Fails if the folder holds a different hunt. Records a new build in hunt.json if any_build.
+  // Fails if the folder holds a different hunt. Records new limits in hunt.json, and a new build
+  // if any_build.
   absl::Status Compare(const HuntDescription& hunt, const Options& options) const;
   absl::Status TakeTornLinesAway();
   absl::Status WriteFindings();

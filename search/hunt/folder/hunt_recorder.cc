@@ -16,7 +16,7 @@ HuntRecorder::HuntRecorder(HuntFolder* folder, const ProtocolDriver& protocol,
       start_(std::chrono::steady_clock::now()) {
   if (folder != nullptr) before_ = folder->before().state;
   totals_before_ = TotalsOf(before_.counts, protocol);
-  growth_ = before_.growth;
+  state_.growth = before_.growth;
 }
 
 void HuntRecorder::Note(const absl::Status& status) {
@@ -25,7 +25,8 @@ void HuntRecorder::Note(const absl::Status& status) {
 
 void HuntRecorder::SetConditions(HuntConditions conditions) {
   conditions.was_interrupted |= state_.conditions.has_value() && state_.conditions->was_interrupted;
-  state_.conditions = conditions_ = std::move(conditions);
+  if (state_.conditions == conditions) return;
+  state_.conditions = std::move(conditions);
   if (state_.ended && folder_ != nullptr) Note(folder_->Update(state_));
 }
 
@@ -37,10 +38,12 @@ void HuntRecorder::AddShrinking(std::chrono::duration<double> real_time,
   if (folder_ != nullptr) Note(folder_->Update(state_));
 }
 
-void HuntRecorder::OnFinding(const Finding& finding, std::string role) {
+void HuntRecorder::OnFinding(const Finding& finding, std::string role,
+                             std::optional<std::string> limits) {
   if (folder_ == nullptr) return;
   RecordedFinding recorded = Record(finding, replay_command_(finding.outcome.seed));
   recorded.role = std::move(role);
+  recorded.limits = std::move(limits);
   Note(folder_->Add(recorded));
 }
 
@@ -50,8 +53,8 @@ void HuntRecorder::OnNondeterminism(const Nondeterminism& found) {
 }
 
 void HuntRecorder::Grow(std::uint64_t runs, std::uint64_t covered) {
-  if (runs > 0 && (growth_.empty() || covered > growth_.back().second)) {
-    growth_.emplace_back(runs, covered);
+  if (runs > 0 && (state_.growth.empty() || covered > state_.growth.back().second)) {
+    state_.growth.emplace_back(runs, covered);
   }
 }
 
@@ -61,7 +64,7 @@ HuntState HuntRecorder::StateAt(const RunTotals& totals, const RunRanges& made,
   RunTotals all = totals_before_;
   all.Add(totals);
   Grow(all.runs, CoveredBy(all));
-  HuntState state;
+  HuntState state = state_;
   state.time = UtcNow();
   state.seconds = before_.seconds +
                   std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
@@ -76,12 +79,12 @@ HuntState HuntRecorder::StateAt(const RunTotals& totals, const RunRanges& made,
       before_.repeated_in_second_process + repetitions.second_process;
   state.repetition_seconds = before_.repetition_seconds + repetitions.time.count();
   state.second_opinions = before_.second_opinions + repetitions.second_opinions;
-  state.growth = growth_;
-  state.disabled = disabled_;
-  state.conditions = conditions_;
+  // A resumed hunt may have nothing left to repeat.
+  const bool has_repeated = repetitions.same_process > 0 || before_.repeated_runs == 0;
+  state.no_second_process =
+      has_repeated ? repetitions.no_second_process : before_.no_second_process;
+  state.same_in_second_process = has_repeated ? repetitions.unseen : before_.same_in_second_process;
   state.unfinished = before_.unfinished;
-  state.required = required_;
-  state.possible_faults = possible_faults_;
   return state;
 }
 

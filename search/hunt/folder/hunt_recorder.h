@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,17 +27,18 @@ class HuntRecorder {
 
   // Sets the marks and faults that the whole hunt must reach, and its possible faults (demands.h).
   void Demand(std::vector<std::string> required, std::vector<std::string> possible_faults) {
-    required_ = std::move(required);
-    possible_faults_ = std::move(possible_faults);
+    state_.required = std::move(required);
+    state_.possible_faults = std::move(possible_faults);
   }
 
   // Sets the invariants that the runs do not check, so that `merge` can name them.
-  void NoteDisabled(std::vector<std::string> disabled) { disabled_ = std::move(disabled); }
-  // After End(), this writes the last line of progress again.
+  void NoteDisabled(std::vector<std::string> disabled) { state_.disabled = std::move(disabled); }
+  // After End(), this writes the last line of progress again if they have changed.
   void SetConditions(HuntConditions conditions);
 
-  // `role` is the finding's RoleOfFailure().
-  void OnFinding(const Finding& finding, std::string role = "");
+  // `role` is the finding's RoleOfFailure(). For `limits` see RecordedFinding.
+  void OnFinding(const Finding& finding, std::string role = "",
+                 std::optional<std::string> limits = std::nullopt);
   void OnNondeterminism(const Nondeterminism& found);
   void OnProgress(const HuntProgress& now);
 
@@ -66,12 +68,7 @@ class HuntRecorder {
   const std::chrono::steady_clock::time_point start_;
   HuntState before_;
   RunTotals totals_before_;
-  HuntState state_;
-  CoverageGrowth growth_;
-  std::vector<std::string> required_;
-  std::vector<std::string> possible_faults_;
-  std::vector<std::string> disabled_;
-  std::optional<HuntConditions> conditions_;
+  HuntState state_;  // until End(), only what the setters and Grow() have set
   absl::Status unwritten_;
 };
 

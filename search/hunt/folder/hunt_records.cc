@@ -12,6 +12,7 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/system_call.h"
 #include "stampede/hunt/files/folders.h"
@@ -112,9 +113,13 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const std::string seed = " replay " + std::to_string(finding.run_seed);
   const std::size_t at = finding.replay_command.find(seed);
   if (at == std::string::npos) return true;  // the command is another program's
-  const std::string options = finding.replay_command.substr(at + seed.size());
-  const std::string expected = hunt.options.empty() ? "" : " " + hunt.options;
-  return options == expected || options == " --protocol " + hunt.protocol + expected;
+  absl::string_view options = absl::string_view(finding.replay_command).substr(at + seed.size());
+  // A merge rebuilds the command: it may name the program, and ends with the finding's limits.
+  for (const std::string& program : {" --protocol " + hunt.protocol, std::string(" --node COMMAND"),
+                                     std::string(" --cluster FILE")})
+    absl::ConsumePrefix(&options, program);
+  if (finding.limits.has_value()) absl::ConsumeSuffix(&options, " " + *finding.limits);
+  return options == (hunt.options.empty() ? "" : " " + hunt.options);
 }
 
 // The findings, sorted by run, each run once. Adds each kind of problem to `damage` once.

@@ -31,8 +31,10 @@ struct RecordedFinding {
   std::optional<RunOutcome> outcome;
   std::optional<Nondeterminism> nondeterminism;
   std::string role = {};  // see RoleOfFailure()
+  // The limits of its run, in the form of HuntDescription::limits. Earlier versions stored none.
+  std::optional<std::string> limits = {};
   STAMPEDE_FIELDS(RecordedFinding, run, run_seed, invariant, signature, summary, replay_command,
-                  outcome, nondeterminism, role)
+                  outcome, nondeterminism, role, limits)
 };
 RecordedFinding Record(const Finding& finding, std::string replay_command);
 RecordedFinding Record(const Nondeterminism& found, std::string replay_command);

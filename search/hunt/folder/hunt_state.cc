@@ -97,6 +97,8 @@ void ForEachField(State& state, const F& f) {
   f("notes", state.counts.notes.all);
   f("performance", state.counts.performance);
   f("conditions", state.conditions);
+  f("no_second_process", state.no_second_process);
+  f("same_in_second_process", state.same_in_second_process);
 }
 
 }  // namespace
@@ -107,6 +109,8 @@ void HuntConditions::Add(const HuntConditions& other) {
   }
   is_shard = true;
   has_time_limit |= other.has_time_limit;
+  expects_finding &= other.expects_finding;  // or it would excuse the findings of the others
+  findings_without_defect += other.findings_without_defect;
   // Each shard runs the whole corpus.
   corpus.entries_run = std::max(corpus.entries_run, other.corpus.entries_run);
   for (const CorpusResults::FailingEntry& entry : other.corpus.failing) {

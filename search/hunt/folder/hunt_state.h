@@ -75,8 +75,11 @@ struct HuntConditions {
   bool was_interrupted = false;
   bool has_time_limit = false;
   CorpusResults corpus = {};
+  bool expects_finding = false;
+  // The number of findings if none of them needs the planted defect; else 0.
+  std::uint64_t findings_without_defect = 0;
   STAMPEDE_FIELDS(HuntConditions, caveats, allow_undecided, has_fewer_faults, is_shard,
-                  was_interrupted, has_time_limit, corpus)
+                  was_interrupted, has_time_limit, corpus, expects_finding, findings_without_defect)
 
   // For a merge.
   void Add(const HuntConditions& other);
@@ -106,6 +109,8 @@ struct HuntState {
   bool ended = false;                             // the hunt finished or was interrupted
   std::optional<HuntConditions> conditions = {};  // earlier versions stored none
   double shrink_seconds = 0;  // the part of `seconds` after the runs, in which findings were shrunk
+  std::string no_second_process = {};  // for these two see Repetitions
+  std::vector<std::string> same_in_second_process = {};
 };
 nlohmann::ordered_json StateToJson(const HuntState& state);
 absl::StatusOr<HuntState> StateFromJson(const nlohmann::ordered_json& json);

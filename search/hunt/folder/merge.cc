@@ -192,14 +192,19 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   sum.made.Add(state.made);
   sum.counts.Add(state.counts);
   // A shard that was killed at its start has stored none.
-  if (!sum.conditions.has_value()) sum.conditions = state.conditions;
-  if (merged_.folders > 1 && sum.conditions.has_value()) {
+  if (!sum.conditions.has_value()) {
+    sum.conditions = state.conditions;
+  } else if (state.conditions.has_value() || !contents.findings.empty()) {
     sum.conditions->Add(state.conditions.value_or(HuntConditions()));
   }
+  if (merged_.folders > 1 && sum.conditions.has_value()) sum.conditions->is_shard = true;
+  sum.growth = merged_.folders == 1 ? state.growth : CoverageGrowth();  // it has no sum
+  if (sum.no_second_process.empty()) sum.no_second_process = state.no_second_process;
   sum.unfinished.insert(sum.unfinished.end(), state.unfinished.begin(), state.unfinished.end());
   for (auto [to, from] : {std::pair(&sum.required, &state.required),
                           std::pair(&sum.possible_faults, &state.possible_faults),
-                          std::pair(&sum.disabled, &state.disabled)}) {
+                          std::pair(&sum.disabled, &state.disabled),
+                          std::pair(&sum.same_in_second_process, &state.same_in_second_process)}) {
     for (const std::string& name : *from) {
       if (std::find(to->begin(), to->end(), name) == to->end()) to->push_back(name);
     }

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,33 +12,13 @@
 #include "absl/status/statusor.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
+#include "stampede/hunt/folder/summary.h"
 #include "stampede/hunt/runs/run_ranges.h"
 
 namespace stampede {
 
-struct MergedGroup {
-  RecordedGroup group;      // the record with the shortest report
-  std::string folder;       // the folder of that report; empty if there is none yet
-  std::uint64_t count = 0;  // the number of findings
-  bool is_allowed = false;  // --allow-known has accepted all of them
-  std::optional<FindingReport> report = {};  // if it can be read
-};
-
-struct MergedHunt {
-  HuntDescription hunt;
-  HuntState state;                        // sums; `seconds` of the longest shard
-  std::vector<RecordedFinding> findings;  // by run, each once
-  std::vector<MergedGroup> groups;        // by run
-  RunRanges not_covered;                  // runs not made; only for a hunt with an end
-  RunRanges made_twice;                   // runs in several folders; they count twice in sums
-  std::vector<std::string> unread;        // folders that could not be read, and why
-  std::vector<std::string> damaged;       // missing or damaged files in the other folders
-  std::vector<std::string> builds;        // the builds that made the runs
-  std::uint64_t folders = 0;
-  std::uint64_t ended = 0;  // folders whose hunt has ended
-  // Folders whose hunt still runs or was killed, each with the time of its last line of progress.
-  std::vector<std::pair<std::string, std::string>> not_ended;
-};
+using MergedGroup = HuntGroup;
+using MergedHunt = HuntSummary;
 
 // Finds the hunt folders in `paths`: each path itself, or folders at most two levels below it.
 // Skips merged folders below a path. Includes incomplete and unreadable folders. Fails if a path

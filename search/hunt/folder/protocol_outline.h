@@ -3,13 +3,13 @@
 #ifndef STAMPEDE_HUNT_FOLDER_PROTOCOL_OUTLINE_H_
 #define STAMPEDE_HUNT_FOLDER_PROTOCOL_OUTLINE_H_
 
+#include <algorithm>
 #include <cstdint>
-#include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
 
 namespace stampede {
@@ -27,16 +27,13 @@ struct ProtocolOutline {
   std::vector<std::string> features;                // such as "files" or "threads"
   STAMPEDE_FIELDS(ProtocolOutline, title, language, messages, timers, marks, statuses, roles,
                   features)
+
+  bool Has(std::string_view feature) const { return std::ranges::count(features, feature) > 0; }
 };
 
 namespace internal {
 
 ProtocolOutline OutlineOf(const ProtocolDriver& protocol);
-
-// A driver that describes the protocol, and refuses to run it. Hints then use its language. The
-// outline may come from an untrusted file.
-absl::StatusOr<std::shared_ptr<const ProtocolDriver>> DriverOfOutline(
-    const std::string& name, const ProtocolOutline& outline);
 
 }  // namespace internal
 }  // namespace stampede

@@ -5,26 +5,58 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "stampede/core/internal/judged.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/run_position.h"
 #include "stampede/hunt/files/figures.h"
-#include "stampede/hunt/runs/hunt_summary.h"
+#include "stampede/hunt/runs/demands.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/sim/faults/struck_by.h"
-#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 namespace {
 
+// Null if the protocol has no such tally.
+const Tally* TallyNamed(const std::vector<NamedTally>& tallies, std::string_view name) {
+  const auto found = std::ranges::find(tallies, name, &NamedTally::name);
+  return found == tallies.end() ? nullptr : &found->tally;
+}
+
 class HuntCaveats {
  public:
-  HuntCaveats(const HuntResult& result, const HuntDemands& demands, std::vector<Caveat>& caveats)
-      : result_(result), totals_(result.totals), demands_(demands), caveats_(caveats) {}
+  HuntCaveats(const HuntSummary& summary, const CommandOfSeed& replay_command,
+              std::vector<Caveat>& caveats)
+      : summary_(summary),
+        totals_(summary.state.counts),
+        outline_(summary.outline()),
+        conditions_(summary.conditions()),
+        is_partial_(summary.hunt.shard.has_value()),
+        replay_command_(replay_command),
+        caveats_(caveats) {}
+
+  void AddCorpus() {
+    const CorpusResults& corpus = conditions_.corpus;
+    if (!corpus.failing.empty()) {
+      const std::string brief =
+          Counted(corpus.failing.size(), "corpus entry fails", "corpus entries fail");
+      Caveat& caveat =
+          caveats_.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
+      for (const auto& entry : corpus.failing)
+        caveat.advice.push_back(
+            entry.text + (entry.is_allowed && !entry.is_old ? " (allowed by --allow-known)" : ""));
+    }
+    if (corpus.allowed_runs.empty()) return;
+    caveats_.push_back(
+        {kNothingFound,
+         "known findings",
+         "--allow-known excused " + Counted(corpus.allowed_runs.size(), "run", "runs") +
+             " by a guess: a new bug that fails in the same way cannot be told apart.",
+         {"--baseline decides by running an earlier build: see docs/ci.md."}});
+  }
 
   void AddUnfinished() {
-    for (const UnfinishedRun& run : result_.unfinished) {
+    for (const UnfinishedRun& run : summary_.state.unfinished) {
       const std::string progress = Counted(run.events, "event", "events") + ", " +
                                    ShowSpan(run.at.microseconds()) + " of virtual time";
       Add(run.killed.empty() ? CaveatKind::kUnfinishedRun : CaveatKind::kKilledRun,
@@ -48,7 +80,8 @@ class HuntCaveats {
          std::to_string(totals_.undecided_seed),
          is_explained ? "" : ": a check gave up before reaching a result"},
         std::move(advice));
-    AcceptIf(demands_.allowance.Covers(totals_.undecided, totals_.runs));
+    const auto allowance = ParseAllowance(conditions_.allow_undecided);
+    AcceptIf(allowance.ok() && allowance->Covers(totals_.undecided, totals_.runs));
   }
 
   // An old failure ends its run, and with it whatever a new bug would have done later.
@@ -128,20 +161,20 @@ class HuntCaveats {
 
   void AddTooFewRuns() {
     constexpr std::uint64_t kEnough = 100;
-    if (demands_.seconds_until_limit <= 0 || result_.interrupted || totals_.runs == 0 ||
-        totals_.runs >= kEnough / 2)
-      return;
-    const double seconds =
-        demands_.seconds_until_limit * kEnough / static_cast<double>(totals_.runs);
+    const bool has_timed_out = conditions_.has_time_limit && summary_.state.ended &&
+                               !summary_.was_interrupted() &&
+                               totals_.runs < summary_.hunt.part().size();
+    if (!has_timed_out || totals_.runs == 0 || totals_.runs >= kEnough / 2) return;
+    const double seconds = summary_.state.seconds * kEnough / static_cast<double>(totals_.runs);
     Add(CaveatKind::kTooFewRuns,
         {Counted(totals_.runs, "run", "runs"), ShowSpan(static_cast<std::int64_t>(seconds * 1e6))});
   }
 
   // One caveat for each check that was on and judged nothing.
-  void AddIdle(const ProtocolDriver& protocol) {
+  void AddIdle() {
     std::set<std::string_view> seen;
     // Binaries report no leaders, so `stability` cannot judge them.
-    if (StepsAreOpaque(protocol.vocabulary())) seen.insert(kStabilityName);
+    if (outline_.Has("binaries")) seen.insert(kStabilityName);
     for (const CheckTally& count : totals_.checks) {
       if (count.runs_on == 0 || count.tally.times > 0 || IsExplained(count) ||
           !seen.insert(count.check).second)
@@ -154,19 +187,20 @@ class HuntCaveats {
         Add(CaveatKind::kIdleCheck, {count.check, count.unit},
             {"Nodes must report both `committed` and their state (docs/node-reports.md)."});
         constexpr std::uint64_t kFew = 10;
-        AcceptIf(count.runs_on < kFew || demands_.is_partial);
+        AcceptIf(count.runs_on < kFew || is_partial_);
         continue;
       } else if (count.required) {
         Add(CaveatKind::kUnaskedCheck, {count.check},
-            {demands_.has_fewer_faults ? "It may apply only under a fault that is switched off. "
-                                         "Also hunt with all faults."
-                                       : "No run had a step that it applies to. Try more runs, or "
-                                         "check when it is evaluated."});
-        AcceptIf(demands_.has_fewer_faults);
+            {conditions_.has_fewer_faults
+                 ? "It may apply only under a fault that is switched off. "
+                   "Also hunt with all faults."
+                 : "No run had a step that it applies to. Try more runs, or "
+                   "check when it is evaluated."});
+        AcceptIf(conditions_.has_fewer_faults);
       } else {
         Add(CaveatKind::kIdleCheck, {count.check, count.unit});
       }
-      AcceptIf(!count.required || demands_.is_partial);
+      AcceptIf(!count.required || is_partial_);
     }
   }
 
@@ -181,39 +215,37 @@ class HuntCaveats {
   }
 
   // Heartbeats use up the events of a run long before a timer of five minutes is due.
-  void AddIdleTimers(const ProtocolDriver& protocol) {
-    if (StepsAreOpaque(protocol.vocabulary())) return;  // their timers are ours
-    const auto names = protocol.vocabulary().timers;
-    for (std::size_t kind = 0; kind < totals_.timers.size() / 2; ++kind) {
-      if (totals_.timers[2 * kind].times == 0 || totals_.timers[2 * kind + 1].times > 0) continue;
-      if (protocol.has_files() && names[kind] == "resend") continue;  // of simulated sockets
-      Add(CaveatKind::kIdleTimer, {std::string(names[kind])});
+  void AddIdleTimers() {
+    if (outline_.Has("binaries")) return;                           // their timers are ours
+    for (const auto& [tally_name, fired] : totals_.named.timers) {  // only timers that were set
+      absl::string_view name = tally_name;
+      if (!absl::ConsumeSuffix(&name, ", ran out") || fired.times > 0) continue;
+      if (outline_.Has("files") && name == "resend") continue;  // of simulated sockets
+      Add(CaveatKind::kIdleTimer, {std::string(name)});
     }
   }
 
   // The first run of a hunt with all strategies has the user's load.
   void AddMissingLoad() {
-    if (demands_.is_partial || totals_.performance.has_load != Performance::kNoLoad) return;
+    if (is_partial_ || totals_.performance.has_load != Performance::kNoLoad) return;
     Add(CaveatKind::kNoLoad, {}, {"Only run 0 has it, and only without --strategy."});
     AcceptIf(std::ranges::count(totals_.checks, kUnitOfLoad, &CheckTally::unit) == 0);
   }
 
   // A role that declares wipes is hunted for them.
-  void AddUnwiped(std::span<const LayoutRole> roles) {
+  void AddUnwiped() {
     if (!HasRestarted()) return;
     std::set<std::string_view> seen;
-    for (const LayoutRole& role : roles) {
-      const auto row = std::ranges::find(roles, role.name, &LayoutRole::name) - roles.begin();
-      const std::size_t wipes = static_cast<std::size_t>(row) * kFaultsOfRole + kWipesOfRole;
-      if (role.wipes && wipes < totals_.by_role.size() && totals_.by_role[wipes].times == 0 &&
-          seen.insert(role.name).second)
-        Add(CaveatKind::kNoWipe, {std::string(role.name)});
+    for (const auto& [role, wipes] : outline_.roles) {
+      const Tally* wiped = TallyNamed(totals_.named.by_role, "wipe of " + role);
+      if (wipes && wiped != nullptr && wiped->times == 0 && seen.insert(role).second)
+        Add(CaveatKind::kNoWipe, {role});
     }
   }
 
-  void AddChecksThatAreOff(const ProtocolDriver& protocol) {
-    if (StepsAreOpaque(protocol.vocabulary()) || totals_.runs == 0) return;  // nothing was reported
-    const auto has = [this](std::string_view name) {  // a part puts its name in front
+  void AddChecksThatAreOff() {
+    if (outline_.Has("binaries") || totals_.runs == 0) return;  // nothing was reported
+    const auto has = [this](std::string_view name) {            // a part puts its name in front
       return std::ranges::any_of(totals_.checks,
                                  [name](auto& one) { return one.check.ends_with(name); });
     };
@@ -239,14 +271,13 @@ class HuntCaveats {
     }
   }
 
-  void AddByzantine(const ProtocolDriver& protocol) {
-    const auto had = [this](FaultKind kind) {
-      return totals_.faults[static_cast<std::size_t>(kind)].times > 0;
-    };
-    if (had(FaultKind::kLie)) Add(CaveatKind::kLiesEnd);
-    if (protocol.byzantine_sizes().empty()) return;
-    if (!had(FaultKind::kTwin)) Add(CaveatKind::kNoLiars, {"twin"});
-    if (!had(FaultKind::kLie) && protocol.has_lie_hook()) Add(CaveatKind::kNoLiars, {"lie"});
+  // Only a protocol that can have these faults has their tallies.
+  void AddByzantine() {
+    if (Had(FaultKind::kLie)) Add(CaveatKind::kLiesEnd);
+    for (const FaultKind kind : {FaultKind::kTwin, FaultKind::kLie}) {
+      if (TallyNamed(totals_.named.faults, EnumName(kind)) != nullptr && !Had(kind))
+        Add(CaveatKind::kNoLiars, {std::string(EnumName(kind))});
+    }
   }
 
  private:
@@ -258,12 +289,11 @@ class HuntCaveats {
   void AcceptIf(bool condition) {
     if (condition) caveats_.back().code = kNothingFound;
   }
-  bool HasRestarted() const {
-    const auto times = [this](FaultKind kind) {
-      return totals_.faults[static_cast<std::size_t>(kind)].times;
-    };
-    return times(FaultKind::kRestart) + times(FaultKind::kTargetedCrash) > 0;
+  bool Had(FaultKind kind) const {
+    const Tally* tally = TallyNamed(totals_.named.faults, EnumName(kind));
+    return tally != nullptr && tally->times > 0;
   }
+  bool HasRestarted() const { return Had(FaultKind::kRestart) || Had(FaultKind::kTargetedCrash); }
   // Whether another caveat says why the check judged nothing.
   bool IsExplained(const CheckTally& count) const {
     if (count.required) return count.unit == kUnitOfLoad && Has(CaveatKind::kNoLoad);
@@ -277,72 +307,96 @@ class HuntCaveats {
   }
   bool Has(CaveatKind kind) const { return HasCaveat(caveats_, kind); }
   std::vector<std::string> LookAt(std::uint64_t run_seed) const {
-    if (!demands_.replay_command) return {};
-    return {"Replay it: " + demands_.replay_command(run_seed)};
+    if (!replay_command_) return {};
+    return {"Replay it: " + replay_command_(run_seed)};
   }
 
-  const HuntResult& result_;
-  const RunTotals& totals_;
-  const HuntDemands& demands_;
+  const HuntSummary& summary_;
+  const NamedCounts& totals_;
+  const ProtocolOutline& outline_;
+  const HuntConditions& conditions_;
+  const bool is_partial_;  // a check may well judge nothing in only some of a hunt's runs
+  const CommandOfSeed& replay_command_;
   std::vector<Caveat>& caveats_;
 };
 
-}  // namespace
-
-Evidence EvidenceOf(const HuntResult& result, const ProtocolDriver& protocol,
-                    const HuntDemands& demands) {
-  Evidence evidence;
-  evidence.wish = demands.wish;
-  evidence.checked = result.totals.runs;
-  for (const Finding& finding : result.findings)
-    evidence.violations += demands.corpus.allowed_runs.contains(finding.run) ? 0 : 1;
-  for (const auto& entry : demands.corpus.failing) evidence.violations += entry.is_allowed ? 0 : 1;
-  evidence.contradictions = result.nondeterministic.size();
-  for (const Finding& finding : result.findings)
-    evidence.contradictions += EvidenceOf(finding.outcome).contradictions;
-  evidence.caveats = demands.standing_caveats;
-  HuntCaveats caveats(result, demands, evidence.caveats);
-  if (const auto& failing = demands.corpus.failing; !failing.empty()) {
-    const std::string brief = Counted(failing.size(), "corpus entry fails", "corpus entries fail");
-    Caveat& caveat =
-        evidence.caveats.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
-    for (const auto& entry : failing)
-      caveat.advice.push_back(
-          entry.text + (entry.is_allowed && !entry.is_old ? " (allowed by --allow-known)" : ""));
-  }
-  if (!demands.corpus.allowed_runs.empty()) {
-    evidence.caveats.push_back(
-        {kNothingFound,
-         "known findings",
-         "--allow-known excused " + Counted(demands.corpus.allowed_runs.size(), "run", "runs") +
-             " by a guess: a new bug that fails in the same way cannot be told apart.",
-         {"--baseline decides by running an earlier build: see docs/ci.md."}});
-  }
+std::vector<Caveat> CaveatsOfRuns(const HuntSummary& summary, const CommandOfSeed& replay_command) {
+  const NamedCounts& totals = summary.state.counts;
+  std::vector<Caveat> all = summary.conditions().caveats;
+  HuntCaveats caveats(summary, replay_command, all);
+  caveats.AddCorpus();
   caveats.AddUnfinished();
   caveats.AddUndecided();
   caveats.AddOldFailures();
-  for (Caveat& caveat : CaveatsOf(result.totals.notes, demands.replay_command))
-    evidence.caveats.push_back(std::move(caveat));
-  if (result.findings.empty()) {
+  for (Caveat& caveat : CaveatsOf(totals.notes, replay_command)) all.push_back(std::move(caveat));
+  if (summary.failing_runs() == 0) {
     caveats.AddUnjudged();
     caveats.AddHalted();
     caveats.AddSkippedExams();
     caveats.AddTooFewRuns();
-    if (protocol.has_load()) caveats.AddMissingLoad();
-    caveats.AddIdle(protocol);
-    if (protocol.has_disks()) caveats.AddUnreadDisks();
-    caveats.AddIdleTimers(protocol);
-    caveats.AddByzantine(protocol);
-    caveats.AddChecksThatAreOff(protocol);
+    if (summary.outline().Has("load")) caveats.AddMissingLoad();
+    caveats.AddIdle();
+    if (summary.outline().Has("disks")) caveats.AddUnreadDisks();
+    caveats.AddIdleTimers();
+    caveats.AddByzantine();
+    caveats.AddChecksThatAreOff();
     caveats.AddGuarantees();
-    caveats.AddUnwiped(protocol.vocabulary().roles);
+    caveats.AddUnwiped();
   }
-  for (const std::string& name :
-       NeverCameUp(demands.required, NameTotals(result.totals, protocol))) {
-    evidence.caveats.push_back(MakeCaveat(CaveatKind::kRequired, {name}));
+  for (const std::string& name : NeverCameUp(summary.required(), totals.named))
+    all.push_back(MakeCaveat(CaveatKind::kRequired, {name}));
+  if (summary.was_interrupted()) all.push_back(MakeCaveat(CaveatKind::kInterrupted));
+  return all;
+}
+
+void CountFindings(const HuntSummary& summary, Evidence& evidence) {
+  const HuntConditions& conditions = summary.conditions();
+  for (const RecordedFinding& finding : summary.findings) {
+    if (finding.nondeterminism.has_value()) ++evidence.contradictions;
+    if (!finding.outcome.has_value()) continue;
+    evidence.violations += conditions.corpus.allowed_runs.contains(finding.run) ? 0 : 1;
+    evidence.contradictions += EvidenceOf(*finding.outcome).contradictions;
   }
-  if (result.interrupted) evidence.caveats.push_back(MakeCaveat(CaveatKind::kInterrupted));
-  return evidence;
+  for (const auto& entry : conditions.corpus.failing)
+    evidence.violations += entry.is_allowed ? 0 : 1;
+  // Such findings do not show that the hunt can find the planted defect.
+  if (conditions.expects_finding && conditions.findings_without_defect > 0 &&
+      conditions.findings_without_defect >= summary.failing_runs())
+    evidence.violations = 0;
+}
+
+void AddMissingRuns(const HuntSummary& summary, Evidence& evidence) {
+  const HuntDescription& hunt = summary.hunt;
+  if (hunt.shard.has_value()) {
+    evidence.asked_for_nothing = hunt.part().empty() && !hunt.runs.empty();
+    if (!RunRanges(hunt.part()).Without(summary.state.made).empty() && !summary.was_interrupted())
+      evidence.caveats.push_back(MakeCaveat(CaveatKind::kUnfinishedShard));
+  } else if (!summary.damaged.empty()) {  // what seems to be missing may be in those files
+    evidence.asked_for_nothing = true;
+    std::erase_if(evidence.caveats,
+                  [](const Caveat& caveat) { return caveat.code != kNothingFound; });
+    evidence.caveats.push_back(MakeCaveat(CaveatKind::kDamaged));
+  } else if ((!summary.is_whole() && !summary.not_covered.empty()) || !summary.unread.empty()) {
+    evidence.caveats.push_back(MakeCaveat(CaveatKind::kNotCovered));
+  }
+}
+
+}  // namespace
+
+Verdict VerdictOn(const HuntSummary& summary, const CommandOfSeed& replay_command, bool exit_zero) {
+  Evidence evidence;
+  if (exit_zero) {
+    evidence.wish = Evidence::Wish::kEither;
+  } else if (summary.conditions().expects_finding) {
+    evidence.wish = Evidence::Wish::kViolation;
+  }
+  evidence.checked = summary.state.counts.runs;
+  // With --runs 0, only the corpus is run.
+  if (summary.hunt.runs.empty()) evidence.checked += summary.conditions().corpus.entries_run;
+  evidence.caveats = CaveatsOfRuns(summary, replay_command);
+  CountFindings(summary, evidence);
+  AddMissingRuns(summary, evidence);
+  return Decide(std::move(evidence));
 }
 
 Evidence EvidenceOf(std::span<const ScenarioFileResult> results) {
@@ -358,13 +412,6 @@ Evidence EvidenceOf(std::span<const ScenarioFileResult> results) {
     }
   }
   return evidence;
-}
-
-void AddShardCaveat(const HuntPlan& plan, const HuntResult& result, Evidence& evidence) {
-  const RunRanges left =
-      RunRanges(RunRange{plan.first, plan.first + plan.runs}).Without(result.made);
-  if (left.empty() || result.interrupted) return;
-  evidence.caveats.push_back(MakeCaveat(CaveatKind::kUnfinishedShard));
 }
 
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases) {

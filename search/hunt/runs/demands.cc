@@ -48,8 +48,15 @@ std::vector<std::string> PossibleFaults(const SeededRuns& runs) {
 absl::StatusOr<std::vector<std::string>> ParseRequired(
     const std::vector<std::string>& lists, const ProtocolDriver& protocol,
     const std::vector<std::string>& possible_faults) {
-  std::vector<std::string> known;
-  for (const std::string_view mark : protocol.marks()) known.emplace_back(mark);
+  const std::vector<std::string_view> marks = protocol.marks();
+  return ParseRequired(lists, protocol.name(), std::vector<std::string>(marks.begin(), marks.end()),
+                       possible_faults);
+}
+
+absl::StatusOr<std::vector<std::string>> ParseRequired(
+    const std::vector<std::string>& lists, std::string_view protocol,
+    const std::vector<std::string>& marks, const std::vector<std::string>& possible_faults) {
+  std::vector<std::string> known = marks;
   std::vector<std::string> all = known;
   all.insert(all.end(), possible_faults.begin(), possible_faults.end());
   for (std::size_t i = 0; i < kFaultKindCount; ++i) known.push_back(NameOf(i));
@@ -71,7 +78,7 @@ absl::StatusOr<std::vector<std::string>> ParseRequired(
       if (found.empty()) {
         const std::string_view word = rest.substr(0, rest.find(','));
         std::vector<std::string_view> names(known.begin(), known.end());
-        return absl::InvalidArgumentError(std::string(protocol.name()) +
+        return absl::InvalidArgumentError(std::string(protocol) +
                                           " has no mark, and there is no fault, called '" +
                                           std::string(word) + "'" + Suggestion(word, names));
       }

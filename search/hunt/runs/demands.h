@@ -34,6 +34,10 @@ std::vector<std::string> PossibleFaults(const SeededRuns& runs);
 absl::StatusOr<std::vector<std::string>> ParseRequired(
     const std::vector<std::string>& lists, const ProtocolDriver& protocol,
     const std::vector<std::string>& possible_faults);
+// The same, given only the protocol's name and marks.
+absl::StatusOr<std::vector<std::string>> ParseRequired(
+    const std::vector<std::string>& lists, std::string_view protocol,
+    const std::vector<std::string>& marks, const std::vector<std::string>& possible_faults);
 
 // The `names` that never occurred, such as "snapshot to a laggard (at most 42 of 100)".
 std::vector<std::string> NeverCameUp(const std::vector<std::string>& names,

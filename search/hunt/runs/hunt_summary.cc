@@ -18,32 +18,6 @@ namespace {
 constexpr std::string_view kStruckIn = " in ";
 constexpr std::string_view kStruckLeading = "any, leading";
 
-Json NondeterminismToJson(const Nondeterminism& first,
-                          const std::optional<RunDifference>& difference) {
-  Json json = Json::object();
-  json["run"] = ToJson(first.run);
-  json["run_seed"] = std::to_string(first.run_seed);
-  json["in_second_process"] = first.where == RepeatedIn::kSecondProcess;
-  json["second_opinion"] = first.where == RepeatedIn::kSecondOpinion;
-  if (!first.what.empty()) json["what"] = first.what;
-  if (difference.has_value()) json["difference"] = ToJson(*difference);
-  return json;
-}
-
-Json PerformanceToJson(const Performance& run) {
-  Json json = {{"run_seed", std::to_string(run.seed)},
-               {"requests", run.divisor()},
-               {"has_load", run.has_load != Performance::kNoLoad},
-               {"load_ended_early", run.has_load == Performance::kLoadEndedEarly},
-               {"operations", run.operations},
-               {"messages_between_nodes", run.messages},
-               {"messages_per_operation",
-                static_cast<double>(run.messages) / static_cast<double>(run.divisor())}};
-  if (run.answers.count > 0) json["latency_microseconds"] = ToJson(run.answers);
-  if (run.stable.count > 0) json["stable_latency_microseconds"] = ToJson(run.stable);
-  return json;
-}
-
 }  // namespace
 
 Json NamedToJson(const std::vector<NamedTally>& tallies) {
@@ -171,59 +145,6 @@ NamedTotals NameTotals(const RunTotals& totals, const ProtocolDriver& protocol) 
     if (!name.empty()) named.by_role.push_back({std::move(name), totals.by_role[i]});
   }
   return named;
-}
-
-Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
-                std::chrono::duration<double> elapsed, const ProtocolDriver& protocol,
-                const std::optional<RunDifference>& difference) {
-  const RunTotals& totals = result.totals;
-  const NamedTotals named = NameTotals(totals, protocol);
-  Json json = Json::object();
-  json["hunt_seed"] = std::to_string(hunt_seed);
-  json["runs"] = ToJson(totals.runs);
-  json["events"] = ToJson(totals.events);
-  if (totals.runs > result.findings.size()) json["fewest_events"] = ToJson(totals.fewest_events);
-  json["virtual_microseconds"] = ToJson(totals.virtual_time);
-  json["seconds"] = elapsed.count();
-  json["fingerprint"] = std::to_string(totals.fingerprint);
-  json["findings"] = ToJson(result.findings.size());
-  json["undecided"] = ToJson(totals.undecided);
-  if (totals.undecided > 0) {
-    json["undecided_run_seed"] = std::to_string(totals.undecided_seed);
-  }
-  json["unfinished"] = ToJson(result.unfinished);
-  json["halted"] = ToJson(totals.halted);
-  json["brief"] = ToJson(totals.brief);
-  json["interrupted"] = result.interrupted;
-  json["repeated_runs"] = ToJson(result.repetitions.same_process);
-  json["repeated_in_second_process"] = ToJson(result.repetitions.second_process);
-  json["second_opinions"] = ToJson(result.repetitions.second_opinions);
-  json["answers"] = ToJson(totals.answers);
-  json["repetition_seconds"] = result.repetitions.time.count();
-  if (!result.repetitions.no_second_process.empty()) {
-    json["no_second_process"] = result.repetitions.no_second_process;
-  }
-  json["same_in_second_process"] = ToJson(result.repetitions.unseen);
-  json["nondeterministic_run_seeds"] = Json::array();
-  for (const Nondeterminism& each : result.nondeterministic) {
-    json["nondeterministic_run_seeds"].push_back(std::to_string(each.run_seed));
-  }
-  if (!result.nondeterministic.empty()) {
-    json["nondeterminism"] = NondeterminismToJson(result.nondeterministic.front(), difference);
-  }
-  json["faults"] = NamedToJson(named.faults);
-  json["marks"] = NamedToJson(named.marks);
-  json["measures"] = NamedToJson(named.measures);
-  json["received"] = NamedToJson(named.received);
-  json["transitions"] = NamedToJson(named.transitions);
-  json["struck"] = NamedToJson(named.struck);
-  json["faults_by_role"] = NamedToJson(named.by_role);
-  json["crash_points"] = NamedToJson(named.crash_points);
-  json["timers"] = NamedToJson(named.timers);
-  json["checks"] = ToJson(totals.checks);
-  if (totals.performance.operations > 0)
-    json["performance"] = PerformanceToJson(totals.performance);
-  return json;
 }
 
 }  // namespace stampede

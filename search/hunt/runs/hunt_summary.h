@@ -68,7 +68,7 @@ nlohmann::ordered_json NamedToJson(const std::vector<NamedTally>& tallies);
 nlohmann::ordered_json NamedToJson(const std::vector<NamedMeasure>& measures);
 
 // `elapsed` is real time. `difference` shows where the first nondeterministic run differed from its
-// repetition, if that could be located.
+// repetition, if that could be located. A wrapper of SummaryToJson(), and defined beside it.
 nlohmann::ordered_json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
                                   std::chrono::duration<double> elapsed,
                                   const ProtocolDriver& protocol,

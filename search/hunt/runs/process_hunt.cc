@@ -410,15 +410,20 @@ absl::StatusOr<HuntResult> HuntInProcesses(
   return ProcessHunt(plan, limits, new_worker, new_peer, stop).Run(progress, interval);
 }
 
+void FitPlanTo(const SeededRuns& runs, HuntPlan& plan) {
+  plan.portfolio = runs.is_portfolio();
+  plan.branches = runs.StrategyOf(0) == Strategy::kBranches;
+  plan.begins_with_load = runs.protocol().has_load();
+  // A run names its start in its configuration.
+  plan.shares_starts = runs.protocol().shares_starts() && runs.SpecOf(0).config != RunSpec().config;
+}
+
 absl::StatusOr<HuntResult> HuntWith(
     const RunExecutor& executor, HuntPlan plan, const SeededRuns& runs,
     const std::atomic<bool>& stop, const std::function<void(const HuntProgress&)>& progress,
     std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer) {
-  plan.portfolio = runs.is_portfolio();
-  plan.branches = runs.StrategyOf(0) == Strategy::kBranches;
-  // A run names its start in its configuration.
-  plan.shares_starts = runs.SpecOf(0).config != RunSpec().config && runs.protocol().shares_starts();
+  FitPlanTo(runs, plan);
   const auto new_worker = [&runs, forks = plan.shares_starts && !executor.in_process()] {
     return forks ? std::make_unique<ForkingWorker>(runs) : runs.NewWorker();
   };

@@ -32,7 +32,10 @@ absl::StatusOr<HuntResult> HuntInProcesses(
     const std::function<void(const HuntProgress&)>& progress, std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer);
 
-// Calls HuntInProcesses() or Hunt(), as `executor` says.
+// Sets the fields of `plan` that follow from `runs`. They decide which run seed each run has.
+void FitPlanTo(const SeededRuns& runs, HuntPlan& plan);
+
+// Calls FitPlanTo(), and then HuntInProcesses() or Hunt(), as `executor` says.
 absl::StatusOr<HuntResult> HuntWith(
     const RunExecutor& executor, HuntPlan plan, const SeededRuns& runs,
     const std::atomic<bool>& stop, const std::function<void(const HuntProgress&)>& progress,

@@ -12,6 +12,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/process/usable_machine.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/replay/same_finding.h"
 
 namespace stampede {
@@ -63,12 +64,7 @@ absl::Status CheckCompareOptions(CompareOptions& options) {
     plan.first = range.from;
     plan.runs = range.size();
   }
-  // The run seeds of a hunt with this seed.
-  const SeededRuns& runs = *options.chosen->runs;
-  plan.portfolio = runs.is_portfolio();
-  plan.branches = runs.StrategyOf(0) == Strategy::kBranches;
-  plan.begins_with_load = runs.protocol().has_load();
-  plan.shares_starts = runs.protocol().shares_starts();
+  FitPlanTo(*options.chosen->runs, plan);  // for the run seeds of a hunt with this seed
   return errors.first();
 }
 

@@ -1,20 +1,20 @@
 #include "stampede/cli/internal/hunt/one_hunt.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <map>
 #include <set>
 
 #include "absl/strings/str_join.h"
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/finding_reporter.h"
+#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
-#include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/without_defect.h"
@@ -23,12 +23,10 @@
 #include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/folder/resume.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/internal/hunt_cases.h"
 #include "stampede/hunt/known/known_findings.h"
 #include "stampede/hunt/known/same_site.h"
 #include "stampede/hunt/process/processor_time.h"
-#include "stampede/hunt/runs/demands.h"
-#include "stampede/hunt/runs/hunt_summary.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/hunt/runs/second_process.h"
 
 namespace stampede {
@@ -77,6 +75,7 @@ class OneHunt {
     const std::vector<std::string>& typed = options.context.own_words;
     for (std::size_t i = 1; i < typed.size(); ++i)
       line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
+    FitPlanTo(*chosen_.runs, plan_);
   }
 
   int Run() {
@@ -127,40 +126,44 @@ class OneHunt {
     HuntResult& result = *hunted;
     recorder.End(plan_, result);
     Note(recorder.unwritten());
-    const HuntState& state = recorder.state();
     line_.Clear();
     if (baseline_ != nullptr) baseline_caveats_ = baseline_->Caveats();
-    // A finding comes first.
-    const bool has_found = !result.findings.empty();
-    if (options_.human() && !has_found) ShowWhatWasDone(result, state);
     if (!options_.history.empty()) Note(WriteHistoryOf(result));
-    const auto reports = ReportFindings(result, *stories, recorder);
-    if (!reports.ok()) {
-      LogError(std::string(reports.status().message()));
-      failed_.push_back({absl::IsInternal(reports.status()) ? kNondeterminism : kBadInput, "report",
-                         std::string(reports.status().message())});
+    auto groups = ReportFindings(result, *stories, recorder);
+    if (!groups.ok()) {
+      LogError(std::string(groups.status().message()));
+      failed_.push_back({absl::IsInternal(groups.status()) ? kNondeterminism : kBadInput, "report",
+                         std::string(groups.status().message())});
+    } else if (!ListenForInterrupts().load() && IsDefectNeedless(*groups)) {
+      findings_without_defect_ = result.findings.size() + result.extra.size();
     }
-    if (reports.ok() && !ListenForInterrupts().load()) TryWithoutDefect(*reports);
-    if (!needless_.empty() || !baseline_caveats_.empty() || !known_.results().allowed_runs.empty())
-      recorder.SetConditions(Conditions());
-    const internal::Verdict verdict = VerdictOn(result, state);
-    if (options_.human() && has_found) ShowWhatWasDone(result, state);
-    if (reports.ok()) Summarize(result, verdict, *reports, state);
-    for (const internal::Caveat& caveat : verdict.caveats) {
-      // A hunt that stops at its first finding has had no chance to reach all.
-      if (caveat.code == kNeverReached &&
-          (!has_found || plan_.keep_going || verdict.code == kNeverReached))
-        LogError(caveat.text);
-      if (caveat.code != kWasInterrupted || folder_ == nullptr || !options_.human()) continue;
-      std::cout << "To resume: " << program_.Typed(line_typed_)
-                << (options_.resume ? "" : " --resume") << "\n";
-    }
-    return verdict.code;
+    recorder.SetConditions(Conditions());
+    HuntSummary summary =
+        internal::SummaryOf(Description(), recorder.state(), result, chosen_.runs.get());
+    if (groups.ok()) summary.groups = *std::move(groups);
+    return Conclude(summary);
   }
 
  private:
   // The most groups that are reported in full for human output without --out. Others are counted.
   static constexpr std::size_t kMostReported = 10;
+
+  HuntDescription Description() const {
+    HuntDescription hunt;
+    hunt.protocol = std::string(chosen_.protocol->name());
+    hunt.outline = internal::OutlineOf(*chosen_.protocol);
+    hunt.options = chosen_.choice_options;
+    hunt.hunt_seed = plan_.seed;
+    hunt.runs = options_.whole;
+    hunt.shard = options_.shard;
+    hunt.stampede = StampedeVersion();
+    hunt.command = program_.Recorded(line_typed_);
+    hunt.limits = LimitsOfHunt(options_.children);
+    hunt.node_options = program_.node_options();
+    if (std::error_code unknown; !chosen_.start.empty())
+      hunt.start_directory = std::filesystem::current_path(unknown).string();
+    return hunt;
+  }
 
   absl::Status OpenFolder() {
     FolderRequest request;
@@ -173,17 +176,12 @@ class OneHunt {
     if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
     // And another baseline would have excused other runs.
     if (baseline_ != nullptr) request.node_build += "baseline-" + baseline_->id();
-    request.hunt.protocol = std::string(chosen_.protocol->name());
-    request.hunt.outline = internal::OutlineOf(*chosen_.protocol);
-    request.hunt.options = chosen_.choice_options;
-    request.hunt.runs = options_.whole;
-    request.hunt.shard = options_.shard;
-    request.hunt.stampede = StampedeVersion();
-    request.hunt.command = program_.Recorded(line_typed_);
+    request.hunt = Description();
     auto folder = OpenForPlan(std::move(request), plan_);
     if (!folder.ok()) return folder.status();
     folder_ = *std::move(folder);
     if (!folder_->lock_warning().empty()) LogInfo(folder_->lock_warning());
+    for (const std::string& note : options_.limit_notes) LogInfo(note);
     return absl::OkStatus();
   }
 
@@ -254,12 +252,9 @@ class OneHunt {
   }
 
   absl::StatusOr<HuntResult> MakeRuns(HuntRecorder& recorder, FindingGroups& stories) {
-    plan_.portfolio = chosen_.runs->is_portfolio();
-    plan_.begins_with_load = chosen_.protocol->has_load();
-    plan_.shares_starts = chosen_.protocol->shares_starts();
-    plan_.branches = chosen_.runs->StrategyOf(0) == Strategy::kBranches;
     plan_.on_finding = [&](const Finding& finding) {
-      recorder.OnFinding(finding, internal::RoleOfFailure(*chosen_.runs, finding.outcome));
+      recorder.OnFinding(finding, internal::RoleOfFailure(*chosen_.runs, finding.outcome),
+                         LimitsOfFinding(options_.children, *finding.outcome.violation));
       if (options_.human()) Announce(finding);
       if (plan_.keep_going) stories.OnFinding(finding);
     };
@@ -279,54 +274,6 @@ class OneHunt {
       hunted->repetitions.no_second_process = std::string(second_.status().message());
     }
     return hunted;
-  }
-
-  void ShowWhatWasDone(const HuntResult& result, const HuntState& state) const {
-    const std::chrono::duration<double> elapsed(state.seconds);
-    const ProtocolDriver& protocol = *chosen_.protocol;
-    const internal::Verdict verdict = VerdictOn(result, state);
-    // The caveats stand at the top, and the log has what failed.
-    const auto caveats =
-        std::span(verdict.caveats).subspan(standing_caveats_.size() + failed_.size());
-    const Performance& measured = result.totals.performance;
-    const std::string performance = options_.coverage || measured.has_load != Performance::kNoLoad
-                                        ? ShowPerformance(measured)
-                                        : "";
-    if (!result.findings.empty()) {
-      std::cout << "\n"
-                << ShowCaveats(caveats, style_)
-                << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "")
-                << performance << ShowRunsMade(result, verdict, state)
-                << ShowVerdict(result, verdict, style_)
-                << (known_.results().allowed_runs.size() == result.findings.size()
-                        ? "All findings are known to the corpus.\n"
-                        : "")
-                << ShowOverview(internal::OverviewOf(result.findings, *chosen_.runs),
-                                reporter_.CommandFor("replay", "SEED --shrunk"));
-      if (folder_ != nullptr && result.findings.size() > 1) {
-        std::cout << "After a fix, repeat them all: "
-                  << program_.Typed("rerun " + ShellWord(options_.out) +
-                                    options_.children.Arguments())
-                  << "\n";
-      }
-      std::cout << std::flush;
-      return;
-    }
-    std::cout << ShowCaveats(caveats, style_)
-              << (result.totals.runs == 0
-                      ? ""
-                      : ShowNeverCameUp(NameTotals(result.totals, protocol),
-                                        options_.possible_faults, protocol, style_))
-              << (options_.coverage ? ShowTotals(result.totals, protocol, style_) + "\n" : "");
-    if (options_.coverage) {
-      std::cout << ShowCoverage(result.totals, protocol)
-                << (options_.context.runs_binaries() ? "" : ShowStrategies(*chosen_.runs))
-                << ShowCost(result, state);
-    }
-    if (options_.coverage || !result.repetitions.no_second_process.empty())
-      std::cout << ShowRepetitions(result, elapsed * plan_.jobs);
-    std::cout << performance << ShowRunsMade(result, verdict, state) << ShowUnrepeated(result)
-              << ShowVerdict(result, verdict, style_) << std::flush;
   }
 
   // Writes to --history the history of the first finding's run, or else of the hunt's first run.
@@ -353,9 +300,8 @@ class OneHunt {
   }
 
   // Reports the story of each group. Adds findings that do not repeat to `result.nondeterministic`.
-  absl::StatusOr<std::vector<FindingReport>> ReportFindings(HuntResult& result,
-                                                            FindingGroups& stories,
-                                                            HuntRecorder& recorder) {
+  absl::StatusOr<std::vector<HuntGroup>> ReportFindings(HuntResult& result, FindingGroups& stories,
+                                                        HuntRecorder& recorder) {
     const auto core_time = [] {
       return internal::ProcessorTime(RUSAGE_SELF) + internal::ProcessorTime(RUSAGE_CHILDREN);
     };
@@ -382,11 +328,10 @@ class OneHunt {
       recorder.OnNondeterminism(found);
     }
     known_.PutNewFirst(finished->groups);
-    std::vector<FindingReport> reports;
+    std::vector<HuntGroup> groups;
     for (FindingGroups::Group& group : finished->groups) {
       const bool known = known_.Knows(group.id);
       Note(known_.Add(group, *chosen_.runs, executor_));
-      if (known_.Allows(group)) allowed_.insert(group.report.signature);
       const auto first = baseline_ == nullptr ? Baseline::FirstDifference()
                                               : baseline_->FirstDifferenceIn(group.report);
       if (options_.human()) {
@@ -412,69 +357,64 @@ class OneHunt {
         if (!first.json.is_null()) json["first_difference"] = first.json;
         std::cout << JsonLine(Json{{"finding", json}}) << "\n";
       }
-      first_differences_[group.report.signature] = first.lines;
-      reports.push_back(std::move(group.report));
+      HuntGroup& reported = groups.emplace_back();
+      reported.group = Record(group.report);
+      reported.group.replay_command = group.report.replay_command;
+      reported.count = group.runs.size();
+      reported.is_allowed = known_.Allows(group);
+      reported.first_difference = first.lines;
+      reported.report = std::move(group.report);
     }
     if (finished->untold_kinds > 0) {
       std::cout << "\n... and " << finished->untold_kinds
                 << " more groups of findings; --format json lists them all, --out saves them all\n";
     }
-    return reports;
+    return groups;
   }
 
-  void TryWithoutDefect(const std::vector<FindingReport>& reports) {
-    if (chosen_.choices.defect.empty()) return;
-    for (const FindingReport& report : reports) {
-      const std::string text = internal::SayIfDefectIsNeedless(
-          *chosen_.runs, report.outcome.seed, report.outcome.violation->invariant, executor_);
+  // Whether all groups fail without the planted defect too. Adds a caveat for each that does.
+  bool IsDefectNeedless(const std::vector<HuntGroup>& groups) {
+    if (chosen_.choices.defect.empty()) return false;
+    for (const HuntGroup& each : groups) {
+      const std::string text = internal::SayIfDefectIsNeedless(*chosen_.runs, each.group.run_seed,
+                                                               each.group.invariant, executor_);
       if (!text.empty())
         needless_.push_back(MakeCaveat(internal::CaveatKind::kNeedlessDefect, {text}));
     }
-    is_defect_needless_ = !reports.empty() && needless_.size() == reports.size();
+    return !groups.empty() && needless_.size() == groups.size();
   }
 
-  void Summarize(const HuntResult& result, const internal::Verdict& verdict,
-                 const std::vector<FindingReport>& reports, const HuntState& state) const {
-    std::optional<RunDifference> difference;
-    if (!result.nondeterministic.empty()) {
-      difference = executor_.Locate(
-          result.nondeterministic.front(), *chosen_.runs, [this] { return NewPeer(); },
+  // Prints the summary, and returns the exit code.
+  int Conclude(HuntSummary& summary) const {
+    if (const auto found = summary.nondeterministic(); !found.empty()) {
+      summary.difference = executor_.Locate(
+          found.front(), *chosen_.runs, [this] { return NewPeer(); },
           [] { return ListenForInterrupts().load(); });
     }
-    const std::chrono::duration<double> elapsed(state.seconds);
-    if (options_.human()) {
-      std::cout << ShowNondeterminism(result, difference, style_) << std::flush;
-    } else if (options_.format == "junit") {
-      WriteJunit(program_.name() + " hunt",
-                 internal::CasesOf({.protocol = chosen_.protocol->name(),
-                                    .result = result,
-                                    .verdict = verdict,
-                                    .reports = reports,
-                                    .allowed = allowed_,
-                                    .corpus = known_.results(),
-                                    .expects_finding = options_.expect_finding,
-                                    .seconds = state.seconds,
-                                    .first_differences = first_differences_}),
-                 std::cout);
-    } else {
-      Json json = HuntToJson(result, plan_.seed, elapsed, *chosen_.protocol, difference);
-      json["known_failing"] = known_.results().failing.size();
-      json["core_seconds"] = state.core_seconds;
-      json["shrink_seconds"] = state.shrink_seconds;
-      json["overview"] = ToJson(internal::OverviewOf(result.findings, *chosen_.runs));
-      json["first_run_seed"] = std::to_string(plan_.SeedOf(plan_.first));
-      json["growth"] = ToJson(state.growth);
-      json["made"] = RangesToJson(state.made);
-      json["never_reached"] = NeverCameUp(Required(), NameTotals(result.totals, *chosen_.protocol));
-      json["without_effect"] = chosen_.idle.notes;
-      internal::AddKeys(verdict, json);
-      std::cout << JsonLine(Json{{"hunt", json}}) << "\n";
+    const internal::Verdict verdict =
+        internal::VerdictOn(summary, reporter_.options().replay_command,
+                            options_.exit_zero && !options_.expect_finding);
+    SummaryOutput output{.program = program_,
+                         .format = options_.format,
+                         .replay_command = reporter_.CommandFor("replay", "SEED --shrunk"),
+                         .coverage = options_.coverage,
+                         .jobs = plan_.jobs,
+                         .has_stopped_at_finding = summary.failing_runs() > 0 && !plan_.keep_going,
+                         .shown = standing_caveats_};
+    if (folder_ != nullptr)
+      output.rerun_command = program_.Typed("rerun " + ShellWord(options_.out));
+    if (options_.coverage && !options_.context.runs_binaries())
+      output.strategies = ShowStrategies(*chosen_.runs);
+    output.shown.insert(output.shown.end(), failed_.begin(), failed_.end());
+    output.more_keys["first_run_seed"] = std::to_string(plan_.SeedOf(plan_.first));
+    output.more_keys["without_effect"] = chosen_.idle.notes;
+    PrintSummary(summary, verdict, output);
+    if (folder_ != nullptr && options_.human() &&
+        std::ranges::count(verdict.caveats, kWasInterrupted, &internal::Caveat::code) > 0) {
+      std::cout << "To resume: " << program_.Typed(line_typed_)
+                << (options_.resume ? "" : " --resume") << "\n";
     }
-  }
-
-  // A shard leaves these to `merge`.
-  std::vector<std::string> Required() const {
-    return options_.shard.has_value() ? std::vector<std::string>() : options_.required;
+    return verdict.code;
   }
 
   HuntConditions Conditions() const {
@@ -484,37 +424,12 @@ class OneHunt {
         .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty(),
         .is_shard = options_.shard.has_value(),
         .has_time_limit = plan_.time.has_value(),
-        .corpus = known_.results()};
-    for (const auto* more : {&unusable_entries_, &needless_, &baseline_caveats_})
+        .corpus = known_.results(),
+        .expects_finding = options_.expect_finding,
+        .findings_without_defect = findings_without_defect_};
+    for (const auto* more : {&failed_, &unusable_entries_, &needless_, &baseline_caveats_})
       conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
-  }
-
-  internal::Verdict VerdictOn(const HuntResult& result, const HuntState& state) const {
-    using Wish = internal::Evidence::Wish;
-    internal::HuntDemands demands{.wish = options_.expect_finding ? Wish::kViolation
-                                          : options_.exit_zero    ? Wish::kEither
-                                                                  : Wish::kNoViolation,
-                                  .allowance = options_.allowance,
-                                  .required = Required(),
-                                  .standing_caveats = Conditions().caveats,
-                                  .replay_command = reporter_.options().replay_command,
-                                  .is_partial = options_.shard.has_value(),
-                                  .has_fewer_faults = Conditions().has_fewer_faults,
-                                  .corpus = known_.results()};
-    demands.standing_caveats.insert(demands.standing_caveats.begin(), failed_.begin(),
-                                    failed_.end());
-    if (plan_.time.has_value() && result.totals.runs < options_.plan.runs)
-      demands.seconds_until_limit = state.seconds;
-    internal::Evidence evidence = internal::EvidenceOf(result, *chosen_.protocol, demands);
-    if (options_.expect_finding && is_defect_needless_) evidence.violations = 0;
-    if (options_.whole.empty())
-      evidence.checked += demands.corpus.entries_run;  // only they are run
-    if (options_.shard.has_value()) {
-      evidence.asked_for_nothing = options_.plan.runs == 0 && !options_.whole.empty();
-      internal::AddShardCaveat(plan_, result, evidence);
-    }
-    return internal::Decide(std::move(evidence));
   }
 
   const HuntArguments& options_;
@@ -531,14 +446,12 @@ class OneHunt {
   ProgressLine line_;
   std::set<std::string> announced_;  // the signatures of the violations so far
   const Style style_ = StyleOfOutput();
-  std::vector<internal::Caveat> failed_;    // reports and files that could not be made
-  std::vector<internal::Caveat> needless_;  // findings that do not need the planted defect
-  bool is_defect_needless_ = false;         // all do not
+  std::vector<internal::Caveat> failed_;       // reports and files that could not be made
+  std::vector<internal::Caveat> needless_;     // findings that do not need the planted defect
+  std::uint64_t findings_without_defect_ = 0;  // see HuntConditions
   std::vector<internal::Caveat> baseline_caveats_;
   KnownFindings known_;
   std::vector<internal::Caveat> unusable_entries_;  // of the corpus
-  std::set<std::string> allowed_;  // the signatures of the groups that --allow-known accepts
-  std::map<std::string, std::vector<std::string>> first_differences_;  // by signature
 };
 
 }  // namespace

@@ -11,7 +11,6 @@
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/in_child.h"
-#include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt.h"
 
 namespace stampede {
@@ -59,9 +58,9 @@ struct HuntArguments {
   RunRange whole = {0, ~std::uint64_t{0}};  // the range of --runs
   std::optional<Shard> shard;               // the part of `whole` that `plan` covers
   std::optional<std::chrono::milliseconds> shrink_time;
-  UndecidedAllowance allowance;
   std::vector<std::string> required;
   std::vector<std::string> possible_faults;
+  std::vector<std::string> limit_notes;  // to log when the hunt resumes
 };
 
 inline constexpr std::chrono::milliseconds kProgressInterval{200};
