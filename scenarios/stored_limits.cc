@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <string>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
 
 namespace stampede {
@@ -27,17 +27,45 @@ absl::StatusOr<std::uint64_t> ParseBytes(std::string_view text) {
                                     "' is not an amount of memory such as 512MiB or 4GiB, or 0");
 }
 
-std::optional<internal::ProcessLimits>& internal::LimitsOfThisProcess() {
+namespace internal {
+
+std::string ShowByteLimit(std::uint64_t bytes) {
+  if (bytes == 0) return "0";
+  std::uint64_t number = (bytes - 1) / 1024 + 1;
+  const char* unit = "KMG";
+  for (; number % 1024 == 0 && *unit != 'G'; ++unit) number /= 1024;
+  return std::to_string(number) + *unit + "iB";
+}
+
+std::string AsArguments(const std::optional<StoredLimits>& limits) {
+  std::string text;
+  if (limits.has_value() && limits->step_timeout.has_value())
+    text += " --step-timeout " + ShowDuration(*limits->step_timeout);
+  if (limits.has_value() && limits->memory.has_value())
+    text += " --memory " + ShowByteLimit(*limits->memory);
+  return text;
+}
+
+std::string_view LimitBehind(std::string_view invariant) {
+  if (invariant == kHangName) return kStepTimeoutOption;
+  // A run that exceeds its memory between steps is an internal error.
+  return invariant == kMemoryName || invariant == kInternalErrorName ? kMemoryOption : "";
+}
+
+std::optional<ProcessLimits>& LimitsOfThisProcess() {
   static std::optional<ProcessLimits> limits;
   return limits;
 }
 
-std::optional<StoredLimits> internal::LimitsToStore(std::string_view invariant) {
-  const std::optional<ProcessLimits>& limits = LimitsOfThisProcess();
+std::optional<StoredLimits> LimitsToStore(std::string_view invariant,
+                                          const std::optional<ProcessLimits>& limits) {
   if (!limits.has_value()) return std::nullopt;
-  if (limits->chosen == StoredLimits() && invariant != kHangName && invariant != kMemoryName)
-    return std::nullopt;
-  return limits->chosen;
+  StoredLimits stored = limits->chosen;
+  // The default may be another on the next machine, or in the next release.
+  if (LimitBehind(invariant) == kStepTimeoutOption) stored.step_timeout = limits->step_timeout;
+  if (LimitBehind(invariant) == kMemoryOption) stored.memory = limits->memory;
+  return stored == StoredLimits() ? std::nullopt : std::optional(stored);
 }
 
+}  // namespace internal
 }  // namespace stampede

@@ -13,15 +13,6 @@
 #include "stampede/sim/guarantee_table.h"
 
 namespace stampede::internal {
-namespace {
-
-// The option whose limit the check is; null for an invariant.
-const char* LimitBehind(const StoredCheck& check) {
-  if (check.invariant == kHangName) return "--step-timeout";
-  return check.invariant == kMemoryName ? "--memory" : nullptr;
-}
-
-}  // namespace
 
 StoredCheck CheckOf(const scenario::Scenario& scenario) {
   // The expectation of a hand-written file may be an assertion, and does not say so.
@@ -62,7 +53,8 @@ bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check) 
          std::ranges::count(protocol.invariants(), name, &InvariantInfo::name) == 0;
 }
 
-std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check) {
+std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check,
+                          const std::optional<ProcessLimits>& limits) {
   if (HasLostInvariant(protocol, check))
     return "It violated " + check.invariant + ", but the protocol no longer has that invariant.";
   for (const Guarantee one : check.guarantees.value_or(std::vector<Guarantee>())) {
@@ -70,28 +62,37 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
     return "It needs the guarantee " + std::string(EnumName(one)) +
            ", but the program now declares the opposite. If that is right, remove the file.";
   }
-  const char* option = LimitBehind(check);
-  const std::optional<ProcessLimits>& limits = LimitsOfThisProcess();
-  if (option == nullptr || !check.limits.has_value() ||
-      (limits.has_value() && (limits->holds_memory || check.invariant != kMemoryName)))
-    return "";
-  return absl::StrCat("It exceeded ", option,
-                      limits.has_value()
-                          ? ", which a build with a sanitizer cannot enforce."
-                          : ", which only a child process has. Run it without --in-process, "
-                            "from a program without other threads.");
+  const std::string_view option = LimitBehind(check.invariant);
+  if (option.empty() || !check.limits.has_value()) return "";
+  StoredLimits exceeded = *check.limits;
+  if (option == kMemoryOption) exceeded.step_timeout.reset();
+  if (option == kStepTimeoutOption) exceeded.memory.reset();
+  const std::string head = "It exceeded" + (exceeded == StoredLimits() ? " " + std::string(option)
+                                                                       : AsArguments(exceeded));
+  if (!limits.has_value()) {
+    return head +
+           ", but only a child process has limits. Run it without --in-process, from a program "
+           "without other threads.";
+  }
+  if (option == kMemoryOption && limits->memory == 0)
+    return head + ", but memory has no limit here, because of --memory 0 or a sanitizer.";
+  if (limits->memory > exceeded.memory.value_or(limits->memory) ||
+      limits->step_timeout > exceeded.step_timeout.value_or(limits->step_timeout))
+    return head + ", but the command line raises that limit.";
+  return "";
 }
 
 OlderFileDoubt DoubtOlderFile(
     const ProtocolDriver& protocol, const StoredCheck& check,
-    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat) {
-  if (const char* option = LimitBehind(check); option != nullptr && !check.limits.has_value()) {
-    const StoredLimits chosen = LimitsOfThisProcess().value_or(ProcessLimits()).chosen;
-    if (check.invariant == kHangName ? chosen.step_timeout.has_value() : chosen.memory.has_value())
+    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat,
+    const std::optional<ProcessLimits>& limits) {
+  if (const std::string_view option = LimitBehind(check.invariant);
+      !option.empty() && !check.limits.has_value()) {
+    const StoredLimits chosen = limits.value_or(ProcessLimits()).chosen;
+    if (option == kMemoryOption ? chosen.memory.has_value() : chosen.step_timeout.has_value())
       return {};
-    return {absl::StrCat("It exceeded ", option,
-                         ", but does not store that limit. If its hunt had that option, pass it "
-                         "again."),
+    return {"It exceeded " + std::string(option) +
+                ", but does not store that limit. If its hunt had that option, pass it again.",
             std::nullopt};
   }
   if (check.guarantees.has_value()) return {};

@@ -31,8 +31,9 @@ StoredCheck CheckOfFile(std::string_view text);
 
 // Whether the protocol no longer has the invariant.
 bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check);
-// Why a run in this process cannot violate the check, and what to do; "" if it can.
-std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check);
+// Why a run under `limits` cannot violate the check, and what to do; "" if it can.
+std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check,
+                          const std::optional<ProcessLimits>& limits = LimitsOfThisProcess());
 
 // A file of an earlier release names only its invariant, so a run of it may pass for the wrong
 // reason.
@@ -43,7 +44,8 @@ struct OlderFileDoubt {
 // Call this for a run that has passed. `repeat` makes it again with one more guarantee.
 OlderFileDoubt DoubtOlderFile(
     const ProtocolDriver& protocol, const StoredCheck& check,
-    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat);
+    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat,
+    const std::optional<ProcessLimits>& limits = LimitsOfThisProcess());
 
 }  // namespace stampede::internal
 

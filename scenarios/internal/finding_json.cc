@@ -27,11 +27,7 @@ void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guara
   Json& json = file["limits"] = Json::object();
   if (limits->step_timeout.has_value())
     json["step_timeout"] = ShowDuration(std::min(*limits->step_timeout, Seconds(3600)));
-  if (limits->memory.has_value()) {
-    const std::uint64_t kibibytes = (*limits->memory + 1023) / 1024;
-    json["memory"] = kibibytes % 1024 == 0 ? std::to_string(kibibytes / 1024) + "MiB"
-                                           : std::to_string(kibibytes) + "KiB";
-  }
+  if (limits->memory.has_value()) json["memory"] = ShowByteLimit(*limits->memory);
 }
 
 void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {

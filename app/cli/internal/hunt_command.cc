@@ -1,13 +1,11 @@
 // The flags of `stampede hunt`, which makes random runs until one violates an invariant.
 #include <iostream>
 #include <random>
-#include <set>
 #include <unistd.h>
 
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/hunt/one_hunt.h"
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/maelstrom_options.h"
@@ -23,27 +21,19 @@
 namespace stampede {
 namespace {
 
-absl::Status RestoreLimitsToResume(HuntArguments& options) {
-  if ((!options.resume && !options.resume_with_this_build) || options.serve_repetitions)
-    return absl::OkStatus();
+void RestoreLimitsToResume(HuntArguments& options) {
+  if ((!options.resume && !options.resume_with_this_build) || options.serve_repetitions) return;
   const auto before = ReadHuntFolder(options.out);
-  if (!before.ok()) return absl::OkStatus();  // the hunt starts a new directory, or says why not
-  if (before->hunt.limits.has_value()) {
-    auto restored = RestoreLimits(*before->hunt.limits, options.children, options.context);
-    if (!restored.ok()) return restored.status();
-    options.children = restored->children;
-    options.limit_notes = std::move(restored->notes);
-    return absl::OkStatus();
+  if (!before.ok()) return;  // the hunt starts a new directory, or says why not
+  const std::string typed = options.children.Arguments();
+  options.children = options.children.For(before->hunt.limits);
+  if (options.children.Arguments() != typed) {
+    options.limit_note = "using the hunt's limits:" + options.children.Arguments();
+  } else if (!before->hunt.limits.has_value() && typed.empty()) {
+    options.limit_note =
+        "an earlier version wrote the directory. If the hunt had --step-timeout or "
+        "--memory, pass it again";
   }
-  std::set<std::string> unknown;
-  for (const RecordedFinding& finding : before->findings) {
-    const std::string flag = UnknownLimitOf(finding, options.context);
-    if (flag.empty() || !unknown.insert(flag).second) continue;
-    options.limit_notes.push_back("the hunt's " + flag +
-                                  " is unknown, because an earlier version wrote the directory. "
-                                  "If it was not the default, pass it again");
-  }
-  return absl::OkStatus();
 }
 
 absl::Status CheckHuntArguments(HuntArguments& options) {
@@ -78,7 +68,7 @@ absl::Status CheckHuntArguments(HuntArguments& options) {
     plan.time = errors.Take(ParseSpan(options.time.empty() ? "60s" : options.time));
   }
   errors.Note(options.children.Parse());
-  options.children = options.children.For(options.chosen->start_check);
+  options.children = options.children.For(options.chosen->start_limits);
   if (!options.shrink_for.empty()) options.shrink_time = errors.Take(ParseSpan(options.shrink_for));
   errors.Note(ParseAllowance(options.allow_undecided).status(), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
@@ -93,7 +83,7 @@ absl::Status CheckHuntArguments(HuntArguments& options) {
   errors.RefuseIf(options.allow_known && options.corpus.empty(), "--allow-known needs --corpus");
   errors.RefuseIf(options.out.empty() && (options.resume || options.resume_with_this_build),
                   "--resume needs --out, the directory of the hunt");
-  if (errors.first().ok()) errors.Note(RestoreLimitsToResume(options), "--out " + options.out);
+  if (errors.first().ok()) RestoreLimitsToResume(options);
   return errors.first();
 }
 

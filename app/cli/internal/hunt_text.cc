@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_join.h"
 #include "stampede/cli/internal/finding_reporter.h"
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/internal/summary_formats.h"
@@ -376,7 +375,7 @@ std::string ShowDirectories(const HuntSummary& summary, const Program& program,
             ShowRanges(summary.not_covered) + "\n  Run them, each range in its own directory: " +
             program.Typed(
                 "hunt " + ShellWord(hunt.protocol) + " --seed " + std::to_string(hunt.hunt_seed) +
-                QuotedOptions(hunt) + QuotedLimits(hunt.limits) + " --runs " +
+                QuotedOptions(hunt) + internal::AsArguments(hunt.limits) + " --runs " +
                 ShowRange(summary.not_covered.ranges().front()) + " --keep-going --out DIR") +
             "\n";
   }

@@ -39,17 +39,19 @@ absl::Status ChildOptions::Parse() {
   return errors.first();
 }
 
-ChildOptions ChildOptions::For(const internal::StoredCheck& check) const {
+ChildOptions ChildOptions::For(const std::optional<StoredLimits>& stored) const {
   ChildOptions own = *this;
-  own.limits_ = internal::LimitsFor(check, limits_);
+  own.limits_ = internal::LimitsFor(stored, limits_);
   return own;
 }
 
+std::optional<internal::ProcessLimits> ChildOptions::enforced() const {
+  if (executor().in_process()) return std::nullopt;
+  return internal::ProcessLimitsOf(limits_);
+}
+
 std::string ChildOptions::Arguments() const {
-  const ChildOptions usual;
-  return (step_timeout_ == usual.step_timeout_ ? ""
-                                               : " --step-timeout " + ShellWord(step_timeout_)) +
-         (memory_ == usual.memory_ ? "" : " --memory " + ShellWord(memory_));
+  return internal::AsArguments(internal::ProcessLimitsOf(limits_).chosen);
 }
 
 std::string CallPrinting(const std::function<int()>& body) {

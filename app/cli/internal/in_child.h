@@ -4,13 +4,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "absl/status/statusor.h"
 #include "stampede/cli/internal/arguments.h"
 #include "stampede/hunt/executor.h"
-#include "stampede/replay/regression/stored_check.h"
+#include "stampede/scenarios/stored_limits.h"
 
 namespace stampede {
 
@@ -23,8 +24,10 @@ class ChildOptions {
   // Valid after Parse().
   const ChildLimits& limits() const { return limits_; }
   bool in_process() const { return in_process_; }
-  // These options with the limits of a stored run: see LimitsFor(). Arguments() stay the same.
-  ChildOptions For(const internal::StoredCheck& check) const;
+  // These options, with stored limits in place of those that the command line does not choose.
+  ChildOptions For(const std::optional<StoredLimits>& stored) const;
+  // What runs get; nothing in this process.
+  std::optional<internal::ProcessLimits> enforced() const;
   // The limits that are not the defaults, each after a space, for a command that repeats a run.
   std::string Arguments() const;
   // An executor with these limits, in this process or in children.

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "stampede/cli/internal/finding_reporter.h"
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/trace.h"
@@ -128,7 +127,7 @@ absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
     if (!seed->ok()) return seed->status();
     NamedRun run{name, internal::SourceOfSeed(*chosen->runs, **seed),
                  std::to_string(**seed) + chosen->command_options,
-                 children.For(chosen->start_check), **seed};
+                 children.For(chosen->start_limits), **seed};
     return shrunk ? ShrunkRun(std::move(run), *this) : run;
   }
   auto source = records.empty() ? ReadRunFile(name, context.protocols, of_traces, of_search)
@@ -136,7 +135,7 @@ absl::StatusOr<NamedRun> RunsOptions::Read(const std::string& name) const {
   if (!source.ok()) return source.status();
   std::string words = ShellWord(name);
   for (std::size_t i = 1; i < records.size(); ++i) words += " " + ShellWord(records[i]);
-  const ChildOptions own = children.For((*source)->check());
+  const ChildOptions own = children.For((*source)->check().limits);
   return NamedRun{name, *std::move(source), std::move(words), own};
 }
 
@@ -193,10 +192,13 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
   if (options.empty() && hunt.protocol != protocols.default_protocol().name())
     options = " --protocol " + ShellWord(hunt.protocol);
   merged->replay_options = options + QuotedOptions(hunt);
+  std::map<std::uint64_t, std::string> limits;  // by run seed. A story has its own
   const auto replay = [&](std::uint64_t run_seed) {
-    return program.Recorded("replay " + std::to_string(run_seed) + merged->replay_options);
+    return program.Recorded("replay " + std::to_string(run_seed) + merged->replay_options +
+                            limits[run_seed]);
   };
   for (RecordedFinding& finding : merged->findings) {
+    limits[finding.run_seed] = internal::AsArguments(finding.limits);
     finding.replay_command = replay(finding.run_seed);
   }
   for (MergedGroup& each : merged->groups) {
@@ -211,7 +213,6 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
     each.report->shrunk_command = program.Recorded("replay " + file);
     each.report->save_command = program.Recorded("save " + file);
   }
-  AddLimitsToCommands(*merged);
   const std::size_t arguments = hunt.command.find(' ');
   if (arguments != std::string::npos) {
     hunt.command = program.Recorded(ShellWords(hunt.command.substr(arguments)));

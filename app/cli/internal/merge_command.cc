@@ -3,7 +3,6 @@
 #include <fstream>
 #include <iostream>
 
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
@@ -57,7 +56,8 @@ int PrintStoredHunt(const HuntSummary& summary, const MergeOptions& options,
                     const Program& program) {
   const HuntDescription& hunt = summary.hunt;
   const auto replay = [&](const std::string& run) {
-    return program.Typed("replay " + run + summary.replay_options + QuotedLimits(hunt.limits));
+    return program.Typed("replay " + run + summary.replay_options +
+                         internal::AsArguments(hunt.limits));
   };
   const internal::Verdict verdict = internal::VerdictOn(
       summary, [&](std::uint64_t run_seed) { return replay(std::to_string(run_seed)); },

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
-#include <map>
 #include <set>
 
 #include "stampede/cli/internal/finding_reporter.h"
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/regression/stored_check.h"
+#include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
 namespace {
@@ -53,16 +53,32 @@ std::string OptionsFromHere(const HuntDescription& hunt) {
   return options;
 }
 
-// The runs that the hunt's options select.
+// The runs that the hunt's options select, with `guarantees` on as far as that is possible.
 absl::StatusOr<ChosenRuns> OpenRunsOfHunt(const HuntDescription& hunt, const std::string& defect,
-                                          const CommandContext& context) {
-  if (const auto found = context.protocols.Find(hunt.protocol); !found.ok()) {
+                                          const CommandContext& context,
+                                          Guarantees guarantees = {}) {
+  const auto found = context.protocols.Find(hunt.protocol);
+  if (!found.ok()) {
     return absl::InvalidArgumentError(
         std::string(found.status().message()) +
         ". Use the program that hunted, with the same --node, --cluster or --maelstrom");
   }
-  return OpenRunsOf(context.program, context.protocols, hunt.protocol, OptionsFromHere(hunt),
-                    defect);
+  std::string options = OptionsFromHere(hunt);
+  const Guarantees declared = (*found)->guarantees();
+  for (const Guarantee one : internal::AsList(declared.With(guarantees))) {
+    const std::string option = " --guarantees " + std::string(EnumName(one));
+    if (!declared.Has(one) && options.find(option) == std::string::npos) options += option;
+  }
+  return OpenRunsOf(context.program, context.protocols, hunt.protocol, options, defect);
+}
+
+Guarantees GuaranteesOf(const std::vector<RecordedFinding>& findings) {
+  Guarantees all;
+  for (const RecordedFinding& finding : findings) {
+    if (finding.outcome.has_value() && finding.outcome->guarantees.has_value())
+      all = all.With(internal::AsSet(*finding.outcome->guarantees));
+  }
+  return all;
 }
 
 // Whether the runs start as those of the hunt did. The id of its build has a digest of that start.
@@ -70,7 +86,7 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
                   const CommandContext& context) {
   if (chosen.start.empty()) return true;
   std::string digest = chosen.start_digest;
-  if (!options.defect.empty()) {  // the digest covers the defect
+  if (!options.defect.empty() || !chosen.choices.guarantees.empty()) {  // the digest covers them
     const auto as_hunted = OpenRunsOfHunt(summary.hunt, "", context);
     if (as_hunted.ok()) digest = as_hunted->start_digest;
   }
@@ -79,56 +95,49 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
   });
 }
 
-// The limits for each value of RecordedFinding::limits. A resumed or merged hunt may have several.
-using LimitsByText = std::map<std::optional<std::string>, ChildOptions>;
-absl::StatusOr<LimitsByText> RestoreAllLimits(const std::vector<RecordedFinding>& findings,
-                                              const ChildOptions& own,
-                                              const CommandContext& context) {
-  LimitsByText limits = {{std::nullopt, own}};
-  std::set<std::string> notes;
-  for (const RecordedFinding& finding : findings) {
-    if (!finding.limits.has_value() || limits.contains(finding.limits)) continue;
-    const auto restored = RestoreLimits(*finding.limits, own, context);
-    if (!restored.ok()) return restored.status();
-    limits.emplace(finding.limits, restored->children);
-    notes.insert(restored->notes.begin(), restored->notes.end());
-  }
-  for (const std::string& note : notes) LogInfo(note);
-  return limits;
-}
-
 // Why it means nothing that the finding's run passes now; "" if it does mean something.
-std::string DoubtAboutLimit(const RecordedFinding& finding, const Executor& executor,
-                            const CommandContext& context) {
-  const std::string flag = LimitBehind(*finding.outcome->violation);
-  if (flag.empty()) return "";
-  if (executor.in_process())
-    return flag + " has no effect on runs in this process, as with --in-process.";
-  if (flag == "--memory" && !HoldsMemoryLimit())
-    return "--memory has no effect in a build with a sanitizer.";
-  if (UnknownLimitOf(finding, context).empty()) return "";
-  return "The hunt's " + flag +
-         " is unknown, because an earlier version wrote the directory. Pass " + flag +
-         " with the value that the hunt had.";
+std::string DoubtAbout(const RecordedFinding& finding, const HuntDescription& hunt,
+                       const ChosenRuns& chosen, const RerunOptions& options,
+                       const CommandContext& context) {
+  const internal::StoredCheck check =
+      internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
+  const ChildOptions children = options.children.For(finding.limits);
+  const std::string off = WhyCheckIsOff(*chosen.protocol, check, children.enforced());
+  if (!off.empty()) return "A finding is stale. " + off;
+  const auto with = [&](Guarantee one) -> std::optional<Violation> {
+    const auto stricter = OpenRunsOfHunt(hunt, options.defect, context, {one});
+    if (!stricter.ok()) return std::nullopt;
+    const auto made = children.executor().MakeRun(*stricter->runs, finding.run_seed);
+    return made.ok() ? made->outcome.violation : std::nullopt;
+  };
+  const std::string older = DoubtOlderFile(*chosen.protocol, check, with, children.enforced()).text;
+  return older.empty() ? "" : "An earlier version stored a finding. " + older;
 }
 
 struct Repeated {
   std::uint64_t runs = 0;
   std::vector<Finding> failing;
-  std::optional<std::string> limits_of_first;  // of `failing`
-  std::vector<std::uint64_t> undecided;        // run seeds
-  std::set<std::string> doubts;                // why some of those are undecided
+  std::optional<StoredLimits> limits_of_first;  // of `failing`
+  std::vector<std::uint64_t> undecided;         // run seeds
+  std::set<std::string> doubts;                 // why some of those are undecided
 };
 
-absl::StatusOr<Repeated> Repeat(const std::vector<RecordedFinding>& findings,
-                                const ChosenRuns& chosen, const LimitsByText& limits,
-                                bool has_same_start, const CommandContext& context) {
+absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& chosen,
+                                const RerunOptions& options, const CommandContext& context) {
+  const std::vector<RecordedFinding>& findings = summary.findings;
+  const bool has_same_start = HasSameStart(summary, chosen, options, context);
   Repeated repeated;
   ProgressLine line;
+  // A resumed or merged hunt may have had several limits.
+  std::set<std::string> announced = {options.children.Arguments()};
   for (const RecordedFinding& finding : findings) {
     if (ListenForInterrupts()) break;
-    const Executor executor = limits.at(finding.limits).executor();
-    auto made = executor.MakeRun(*chosen.runs, finding.run_seed);
+    const ChildOptions children = options.children.For(finding.limits);
+    if (announced.insert(children.Arguments()).second) {
+      line.Clear();
+      LogInfo("using the hunt's limits:" + children.Arguments());
+    }
+    auto made = children.executor().MakeRun(*chosen.runs, finding.run_seed);
     if (!made.ok()) return made.status();
     ++repeated.runs;
     if (made->outcome.violation.has_value()) {
@@ -136,7 +145,7 @@ absl::StatusOr<Repeated> Repeat(const std::vector<RecordedFinding>& findings,
       repeated.failing.push_back({finding.run, std::move(made->outcome)});
     } else {
       const std::string doubt = has_same_start
-                                    ? DoubtAboutLimit(finding, executor, context)
+                                    ? DoubtAbout(finding, summary.hunt, chosen, options, context)
                                     : OneLine(chosen.start) +
                                           " no longer gives the start that the hunt had, so these "
                                           "are other runs. Restore it, or hunt again.";
@@ -177,7 +186,8 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   LetChildrenPrintToError(!human);
   auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
-  const auto chosen = OpenRunsOfHunt(merged->hunt, options.defect, context);
+  const auto chosen =
+      OpenRunsOfHunt(merged->hunt, options.defect, context, GuaranteesOf(merged->findings));
   if (!chosen.ok()) return RefuseInput(chosen.status(), "the options of the hunt");
   if (const auto status = CompareNodeOptions(merged->hunt, context.program); !status.ok())
     return RefuseInput(status, "the options of the hunt");
@@ -190,10 +200,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
       merged->conditions().corpus.failing, [](const auto& entry) { return !entry.is_allowed; });
   if (had_failing_entry)
     LogInfo("the corpus entries that failed in the hunt are left out: `corpus list` checks them");
-  const auto restored = RestoreAllLimits(merged->findings, options.children, context);
-  if (!restored.ok()) return RefuseInput(restored.status());
-  const auto repeated = Repeat(merged->findings, *chosen, *restored,
-                               HasSameStart(*merged, *chosen, options, context), context);
+  const auto repeated = Repeat(*merged, *chosen, options, context);
   if (!repeated.ok()) return ReportFailure(repeated.status());
 
   int exit_code = repeated->failing.empty() ? kNothingFound : kViolationFound;
@@ -205,7 +212,8 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   if (repeated->runs < merged->findings.size()) exit_code = FirstOf(exit_code, kWasInterrupted);
 
   const ShrinkLimits limits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)};
-  const FindingReporter reporter(context.program, *chosen, restored->at(repeated->limits_of_first),
+  const FindingReporter reporter(context.program, *chosen,
+                                 options.children.For(repeated->limits_of_first),
                                  options.no_shrink ? std::nullopt : std::optional(limits));
   if (!repeated->failing.empty() && !ListenForInterrupts()) {
     if (human && !options.no_shrink)

@@ -77,7 +77,7 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   if (!source.ok()) return source.status();
   const ProtocolDriver& protocol = (*source)->protocol();
   const auto called =
-      RunExecutor(internal::LimitsFor((*source)->check(), ChildLimits()))
+      RunExecutor(internal::LimitsFor((*source)->check().limits, ChildLimits()))
           .Call([&] { return internal::ResultText(PlayStart(**source, choices)); }, {});
   if (!called.ok()) return called.status();
   if (called->death.has_value())
@@ -91,7 +91,7 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   std::vector<std::string> notes = NotesOn(*start);
   if (!played->remark.empty()) notes.push_back(paths[0] + ": " + played->remark);
   return StartFile{*std::move(runs), start->defect, std::to_string(SubKey(0, played->scenario)),
-                   std::move(notes), (*source)->check()};
+                   std::move(notes), (*source)->check().limits};
 }
 
 }  // namespace

@@ -22,6 +22,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/regression/regression.h"
+#include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/internal/updated_text.h"
@@ -421,7 +422,7 @@ class FileInChild {
   const ProtocolRegistry& protocols_;
   const ScenarioRunOptions& options_;
   const ChildLimits limits_ =
-      internal::LimitsFor(internal::CheckOfFile(text_.value_or("")), options_.limits);
+      internal::LimitsFor(internal::CheckOfFile(text_.value_or("")).limits, options_.limits);
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();

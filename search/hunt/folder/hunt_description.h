@@ -10,6 +10,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/hunt/folder/protocol_outline.h"
 #include "stampede/hunt/runs/run_ranges.h"
+#include "stampede/scenarios/stored_limits.h"
 
 namespace stampede {
 
@@ -37,9 +38,9 @@ struct HuntDescription {
   std::string command;                          // the command that began the hunt
   std::string began;                            // UTC
   std::optional<ProtocolOutline> outline = {};  // earlier versions stored none
-  // The latest --step-timeout and --memory in command-line form; "": the defaults. Earlier versions
-  // stored none. Unlike `options`, they may change when the hunt resumes.
-  std::optional<std::string> limits = {};
+  // The latest ones: unlike `options`, they may change when the hunt resumes. Earlier versions
+  // stored none.
+  std::optional<StoredLimits> limits = {};
   std::map<std::string, std::string> node_options = {};  // those that go with --maelstrom
   std::string start_directory = {};  // the working directory, if `options` name a file
   STAMPEDE_FIELDS(HuntDescription, version, protocol, options, hunt_seed, runs, shard, repeat_every,

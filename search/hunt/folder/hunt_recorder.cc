@@ -39,11 +39,11 @@ void HuntRecorder::AddShrinking(std::chrono::duration<double> real_time,
 }
 
 void HuntRecorder::OnFinding(const Finding& finding, std::string role,
-                             std::optional<std::string> limits) {
+                             std::optional<StoredLimits> limits) {
   if (folder_ == nullptr) return;
   RecordedFinding recorded = Record(finding, replay_command_(finding.outcome.seed));
   recorded.role = std::move(role);
-  recorded.limits = std::move(limits);
+  recorded.limits = limits;
   Note(folder_->Add(recorded));
 }
 

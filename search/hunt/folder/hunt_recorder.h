@@ -38,7 +38,7 @@ class HuntRecorder {
 
   // `role` is the finding's RoleOfFailure(). For `limits` see RecordedFinding.
   void OnFinding(const Finding& finding, std::string role = "",
-                 std::optional<std::string> limits = std::nullopt);
+                 std::optional<StoredLimits> limits = std::nullopt);
   void OnNondeterminism(const Nondeterminism& found);
   void OnProgress(const HuntProgress& now);
 

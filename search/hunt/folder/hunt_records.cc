@@ -118,7 +118,7 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   for (const std::string& program : {" --protocol " + hunt.protocol, std::string(" --node COMMAND"),
                                      std::string(" --cluster FILE")})
     absl::ConsumePrefix(&options, program);
-  if (finding.limits.has_value()) absl::ConsumeSuffix(&options, " " + *finding.limits);
+  absl::ConsumeSuffix(&options, internal::AsArguments(finding.limits));
   return options == (hunt.options.empty() ? "" : " " + hunt.options);
 }
 

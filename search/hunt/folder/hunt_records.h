@@ -30,9 +30,8 @@ struct RecordedFinding {
   std::string replay_command;
   std::optional<RunOutcome> outcome;
   std::optional<Nondeterminism> nondeterminism;
-  std::string role = {};  // see RoleOfFailure()
-  // The limits of its run, in the form of HuntDescription::limits. Earlier versions stored none.
-  std::optional<std::string> limits = {};
+  std::string role = {};                    // see RoleOfFailure()
+  std::optional<StoredLimits> limits = {};  // see LimitsToStore()
   STAMPEDE_FIELDS(RecordedFinding, run, run_seed, invariant, signature, summary, replay_command,
                   outcome, nondeterminism, role, limits)
 };

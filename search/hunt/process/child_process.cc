@@ -232,7 +232,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
     return internal::ProcessError("no pipe to a child process");
   if (error == StandardError::kKept)
     child->said_ = internal::FileDescriptor(memfd_create("stderr", MFD_CLOEXEC));
-  const StoredLimits chosen = internal::ChosenOf(limits);
+  const internal::ProcessLimits enforced = internal::ProcessLimitsOf(limits);
   std::fflush(nullptr);  // or the child would inherit the buffered output
   const pid_t parent = getpid();
   child->process_ = fork();
@@ -257,7 +257,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
   internal::KeepHelpersIn(shared.helpers);
   internal::OwnStepTimeout() = limits.step_timeout;
   own_memory_limit = limits.memory;
-  internal::LimitsOfThisProcess() = {chosen, HoldsMemoryLimit()};
+  internal::LimitsOfThisProcess() = enforced;
   child_stop = &shared.stop;
   const auto threw = [&shared](const char* type, const char* what) {
     int status = 0;

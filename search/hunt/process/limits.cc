@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdint>
 
-#include "stampede/core/run_position.h"
 #include "stampede/hunt/process/usable_machine.h"
 
 namespace stampede::internal {
@@ -15,29 +14,24 @@ ChildLimits UsualLimits() {
   return {.memory = std::min(ChildLimits().memory, half_of_memory)};
 }
 
-StoredLimits ChosenOf(const ChildLimits& limits) {
-  StoredLimits chosen;
-  if (limits.step_timeout != ChildLimits().step_timeout)
-    chosen.step_timeout = Milliseconds(limits.step_timeout.count());
+ProcessLimits ProcessLimitsOf(const ChildLimits& limits) {
+  ProcessLimits own = {Milliseconds(limits.step_timeout.count()),
+                       HoldsMemoryLimit() ? limits.memory : 0};
+  if (limits.step_timeout != ChildLimits().step_timeout) own.chosen.step_timeout = own.step_timeout;
   if (limits.memory != ChildLimits().memory && limits.memory != UsualLimits().memory)
-    chosen.memory = limits.memory;
-  return chosen;
+    own.chosen.memory = limits.memory;
+  return own;
 }
 
-ChildLimits LimitsFor(const StoredCheck& check, const ChildLimits& given) {
-  if (!check.limits.has_value()) return given;
-  ChildLimits limits = UsualLimits();
-  if (const auto& timeout = check.limits->step_timeout)
-    limits.step_timeout = std::chrono::milliseconds(timeout->microseconds() / 1'000);
-  limits.memory = check.limits->memory.value_or(limits.memory);
-
-  const StoredLimits chosen = ChosenOf(given);
-  if (chosen.step_timeout.has_value() &&
-      (check.invariant != kHangName || given.step_timeout < limits.step_timeout))
-    limits.step_timeout = given.step_timeout;
-  if (chosen.memory.has_value() &&
-      (check.invariant != kMemoryName || (given.memory != 0 && given.memory < limits.memory)))
-    limits.memory = given.memory;
+ChildLimits LimitsFor(const std::optional<StoredLimits>& stored, const ChildLimits& given) {
+  if (!stored.has_value()) return given;
+  const StoredLimits chosen = ProcessLimitsOf(given).chosen;
+  ChildLimits limits = given;
+  if (stored->step_timeout.has_value() && !chosen.step_timeout.has_value()) {
+    limits.step_timeout = std::chrono::milliseconds(
+        std::max<std::int64_t>(stored->step_timeout->microseconds() / 1'000, 1));
+  }
+  if (!chosen.memory.has_value()) limits.memory = stored->memory.value_or(limits.memory);
   return limits;
 }
 

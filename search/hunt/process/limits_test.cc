@@ -9,30 +9,28 @@ namespace {
 constexpr std::uint64_t kMebibyte = 1 << 20;
 constexpr StoredLimits kOfHunt = {Seconds(20), 100 * kMebibyte};
 
-StoredLimits Applied(const char* invariant, std::optional<StoredLimits> stored, ChildLimits given) {
-  return ChosenOf(LimitsFor({.invariant = invariant, .limits = stored}, given));
+StoredLimits Applied(const std::optional<StoredLimits>& stored, const ChildLimits& given) {
+  return ProcessLimitsOf(LimitsFor(stored, given)).chosen;
 }
 
 TEST(LimitsFor, StoredLimitsReplaceTheDefaults) {
-  EXPECT_EQ(Applied("progress", kOfHunt, {}), kOfHunt);
-  EXPECT_EQ(Applied("hang", kOfHunt, UsualLimits()), kOfHunt);
+  EXPECT_EQ(Applied(kOfHunt, {}), kOfHunt);
+  EXPECT_EQ(Applied(kOfHunt, UsualLimits()), kOfHunt);
+  EXPECT_EQ(Applied(std::nullopt, {}), StoredLimits());
 }
 
-TEST(LimitsFor, UserOverridesThemButCannotRaiseTheOneThatWasExceeded) {
-  const ChildLimits higher = {std::chrono::seconds(60), 0};
-  EXPECT_EQ(Applied("progress", kOfHunt, higher), (StoredLimits{Seconds(60), 0}));
-  EXPECT_EQ(Applied("hang", kOfHunt, higher), (StoredLimits{Seconds(20), 0}));
-  EXPECT_EQ(Applied("memory", kOfHunt, higher), (StoredLimits{Seconds(60), 100 * kMebibyte}));
-  EXPECT_EQ(Applied("hang", StoredLimits(), higher), (StoredLimits{std::nullopt, 0}));
-
-  const ChildLimits lower = {std::chrono::seconds(1), kMebibyte};
-  EXPECT_EQ(Applied("hang", kOfHunt, lower), ChosenOf(lower));
-  EXPECT_EQ(Applied("memory", kOfHunt, lower), ChosenOf(lower));
+TEST(LimitsFor, UserOverridesEachOnItsOwn) {
+  EXPECT_EQ(Applied(kOfHunt, {.memory = 0}), (StoredLimits{Seconds(20), 0}));
+  EXPECT_EQ(Applied(kOfHunt, {.step_timeout = std::chrono::seconds(1)}),
+            (StoredLimits{Seconds(1), 100 * kMebibyte}));
 }
 
-TEST(LimitsFor, OlderFileLeavesThemToTheUser) {
-  const ChildLimits given = {std::chrono::seconds(60), 0};
-  EXPECT_EQ(Applied("hang", std::nullopt, given), ChosenOf(given));
+TEST(LimitsToStore, HasADefaultOnlyIfItWasExceeded) {
+  const ProcessLimits usual = ProcessLimitsOf({});
+  EXPECT_EQ(LimitsToStore("progress", usual), std::nullopt);
+  EXPECT_EQ(AsArguments(LimitsToStore("hang", usual)), " --step-timeout 5s");
+  EXPECT_EQ(AsArguments(LimitsToStore("progress", ProcessLimitsOf(LimitsFor(kOfHunt, {})))),
+            " --step-timeout 20s --memory 100MiB");
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ stampede.serve(
 )
 """
 HUNT = ["hunt", "--seed=1", "--jobs=1", "--no-shrink", "--repeat-every=0", "--out=found"]
-LIMITS = {"--memory": ("100M", "2G"), "--step-timeout": ("500ms", "60s")}
+LIMITS = {"--memory": ("100MiB", "2G"), "--step-timeout": ("500ms", "60s")}
 PLANTED = ["vsr", "--defect=small-view-change-quorum", "--runs=60"]
 
 
@@ -66,13 +66,13 @@ def test_rerun_uses_the_limits_of_the_hunt(greedy, flag):
     code, said = greedy(*HUNT, "--runs=1", flag, low, bug=flag)
     assert code == 1 and re.search("VIOLATION (memory|hang)", said), said
     code, said = greedy("rerun", "found", "--no-shrink", bug=flag)
-    assert code == 1 and f"using the hunt's {flag} {low}" in said, said
+    assert code == 1 and f"using the hunt's limits: {flag} {low}" in said, said
     assert f"{flag} {low}" in re.search("Replay it: .*", said)[0]
     code, said = greedy("rerun", "found", flag, high, bug=flag)
-    assert code == 0 and f"{flag} {high} replaces the hunt's {low}" in said, said
+    assert code == 4 and f"{flag} {low}, but the command line raises" in said, said
     assert greedy("rerun", "found")[0] == 0, "fixed"
     code, said = greedy("rerun", "found", "--in-process", bug=flag)
-    assert code == 4 and f"{flag} has no effect" in said, said
+    assert code == 4 and "only a child process has limits" in said, said
 
 
 @pytest.mark.parametrize("flag", LIMITS)
@@ -81,11 +81,11 @@ def test_an_unknown_limit_clears_nothing(greedy, tmp_path, flag):
     assert greedy(*HUNT, "--runs=1", flag, low, bug=flag)[0] == 1
     forget_limits(tmp_path / "found")
     code, said = greedy("rerun", "found", bug=flag)
-    assert code == 4 and f"The hunt's {flag} is unknown" in said, said
+    assert code == 4 and f"{flag}, but does not store that limit" in said, said
     assert greedy("rerun", "found", "--no-shrink", flag, low, bug=flag)[0] == 1
     assert greedy("rerun", "found", flag, low)[0] == 0, "fixed"
     code, said = greedy(*HUNT, "--runs=1", "--resume", bug=flag)
-    assert code == 1 and f"the hunt's {flag} is unknown" in said, said
+    assert code == 1 and "an earlier version wrote the directory" in said, said
     assert "1 run violates" in said, said
 
 
@@ -93,11 +93,11 @@ def test_a_resumed_hunt_keeps_its_limits_and_each_finding_its_own(greedy):
     hunt = [*HUNT, "--runs=3", "--keep-going", "--resume"]
     assert greedy(*hunt, "--most-findings=1", "--memory=100M", bug="--memory")[0] == 1
     code, said = greedy(*hunt, bug="--memory")
-    assert code == 1 and "3 runs violate" in said and "the hunt's --memory 100M" in said, said
-    assert "150M replaces the hunt's 100M" in greedy(*hunt, "--memory=150M", bug="--memory")[1]
-    assert "the hunt's --memory 150M" in greedy(*hunt, bug="--memory")[1]
+    assert code == 1 and "3 runs violate" in said and "limits: --memory 100M" in said, said
+    assert "limits:" not in greedy(*hunt, "--memory=150M", bug="--memory")[1]
+    assert "limits: --memory 150M" in greedy(*hunt, bug="--memory")[1]
     said = greedy("rerun", "found", "--no-shrink", bug="--memory")[1]
-    assert "3 of 3 still fail" in said and "the hunt's --memory 100M" in said, said
+    assert "3 of 3 still fail" in said and "limits: --memory 100M" in said, said
 
 
 def test_a_merge_keeps_the_limits(greedy, tmp_path):
@@ -112,11 +112,11 @@ def test_a_merge_keeps_the_limits(greedy, tmp_path):
 
 def test_an_invalid_stored_limit_is_named(greedy, tmp_path):
     greedy(*HUNT, "--runs=1", "--memory=100M", bug="--memory")
-    for file in tmp_path / "found/hunt.json", tmp_path / "found/findings.jsonl":
-        file.write_text(file.read_text().replace("--memory 100M", "--memory much"))
+    file = tmp_path / "found/hunt.json"
+    file.write_text(file.read_text().replace(str(100 << 20), '"much"'))
     for words in ["rerun", "found"], [*HUNT, "--runs=1", "--resume"]:
         code, said = greedy(*words)
-        assert code == 2 and "invalid limit: --memory: 'much'" in said, said
+        assert code == 2 and "/limits/memory" in said, said
 
 
 def test_rerun_finds_the_start_file_and_notices_that_it_has_changed(tmp_path):

@@ -10,7 +10,6 @@
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/finding_reporter.h"
-#include "stampede/cli/internal/hunt/stored_limits.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
@@ -25,6 +24,7 @@
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/known/known_findings.h"
 #include "stampede/hunt/known/same_site.h"
+#include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/hunt/runs/second_process.h"
@@ -158,7 +158,7 @@ class OneHunt {
     hunt.shard = options_.shard;
     hunt.stampede = StampedeVersion();
     hunt.command = program_.Recorded(line_typed_);
-    hunt.limits = LimitsOfHunt(options_.children);
+    hunt.limits = internal::ProcessLimitsOf(options_.children.limits()).chosen;
     hunt.node_options = program_.node_options();
     if (std::error_code unknown; !chosen_.start.empty())
       hunt.start_directory = std::filesystem::current_path(unknown).string();
@@ -181,7 +181,7 @@ class OneHunt {
     if (!folder.ok()) return folder.status();
     folder_ = *std::move(folder);
     if (!folder_->lock_warning().empty()) LogInfo(folder_->lock_warning());
-    for (const std::string& note : options_.limit_notes) LogInfo(note);
+    if (!options_.limit_note.empty()) LogInfo(options_.limit_note);
     return absl::OkStatus();
   }
 
@@ -213,17 +213,20 @@ class OneHunt {
                                    "Corpus entry " + ShowVerdict(verdict),
                                    {},
                                    "a corpus entry cannot be run"});
-    } else if (!verdict.stale.empty() && !StillFails(verdict)) {
-      unusable_entries_.push_back({kNothingFound,
-                                   "stale " + verdict.entry.id,
-                                   "Corpus entry " + ShowVerdict(verdict),
-                                   {},
-                                   "a corpus entry is stale"});
+    } else if (!verdict.is_conclusive() && !StillFails(verdict)) {
+      unusable_entries_.push_back(
+          {verdict.stale.empty() ? kNothingFound : kUndecided,
+           "stale " + verdict.entry.id,
+           "Corpus entry " + ShowVerdict(verdict),
+           {},
+           verdict.stale.empty() ? "a corpus entry may not be fixed" : "a corpus entry is stale"});
     }
     if (options_.human()) {
       const bool bad = StillFails(verdict) && !verdict.is_old;
       std::cout << "Known finding "
-                << Colored(bad ? style_.red : style_.green, ShowVerdict(verdict), style_) << "\n";
+                << Colored(bad || !verdict.is_conclusive() ? style_.red : style_.green,
+                           ShowVerdict(verdict), style_)
+                << "\n";
       if (bad) {
         const auto [file, option] = FailingRunOf(options_.corpus, verdict);
         std::cout << "  Replay it: "
@@ -254,7 +257,8 @@ class OneHunt {
   absl::StatusOr<HuntResult> MakeRuns(HuntRecorder& recorder, FindingGroups& stories) {
     plan_.on_finding = [&](const Finding& finding) {
       recorder.OnFinding(finding, internal::RoleOfFailure(*chosen_.runs, finding.outcome),
-                         LimitsOfFinding(options_.children, *finding.outcome.violation));
+                         internal::LimitsToStore(finding.outcome.violation->invariant,
+                                                 options_.children.enforced()));
       if (options_.human()) Announce(finding);
       if (plan_.keep_going) stories.OnFinding(finding);
     };

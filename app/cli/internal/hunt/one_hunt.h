@@ -60,7 +60,7 @@ struct HuntArguments {
   std::optional<std::chrono::milliseconds> shrink_time;
   std::vector<std::string> required;
   std::vector<std::string> possible_faults;
-  std::vector<std::string> limit_notes;  // to log when the hunt resumes
+  std::string limit_note;  // to log when the hunt resumes
 };
 
 inline constexpr std::chrono::milliseconds kProgressInterval{200};
