@@ -18,6 +18,7 @@ from pathlib import Path
 MAX_TRIES = 40  # runs for one in which a fault type occurs
 QUICK = "--seed=1", "--jobs=1", "--no-shrink", "--repeat-every=0", "--format=json"
 MAX_SAVES = 3  # for each requested run
+VIOLATION = re.compile(r"^VIOLATION.*", re.MULTILINE)
 
 
 class RoundTrips:
@@ -44,14 +45,17 @@ class RoundTrips:
         return None if code == 2 else json.loads(out.splitlines()[-1])["hunt"]
 
     def check_run(self, hunt, options, max_saves):
-        seed = hunt["first_run_seed"]
+        self.check_seed(hunt["first_run_seed"], options, max_saves)
+        self.injected.update(name for name, tally in hunt["faults"].items() if tally["times"])
+
+    def check_seed(self, seed, options, max_saves):
         code, out, said = self.call("replay", seed, *options, "--scenario=run.json")
         # The scenario of a run that passes may go on for longer.
         until = [] if code == 1 else ["--until", re.search(r"No violation in (\d+) steps", out)[1]]
         again, repeated, told = self.call("replay", "run.json", *until)
         assert (again == 1) == (code == 1), said + told
         assert fingerprint(repeated) == fingerprint(out), said + told
-        self.injected.update(name for name, tally in hunt["faults"].items() if tally["times"])
+        assert VIOLATION.findall(repeated) == VIOLATION.findall(out), said + told
         if code == 1 and self.saved < max_saves:
             self.saved += 1
             name = f"--name={self.saved}"
@@ -59,6 +63,17 @@ class RoundTrips:
             assert code == 0 and "bug in Stampede" not in said, said
             code, _, told = self.call("run", f"scenarios/{self.saved}.json", "--search=none")
             assert code == 1, said + told
+
+    def check_failures(self, runs):
+        """Checks each failing run of a hunt, and returns their signatures."""
+        words = f"--runs={runs}", "--keep-going", "--out=failures", *QUICK, *self.options
+        code, _, said = self.call("hunt", *words)
+        assert code == 1, said
+        lines = (self.folder / "failures/findings.jsonl").read_text().splitlines()
+        findings = [json.loads(line) for line in lines]
+        for finding in findings:
+            self.check_seed(finding["run_seed"], self.options, max_saves=0)
+        return {finding["signature"] for finding in findings}
 
     def possible_faults(self):
         self.hunt(0, *self.options, "--out=first")

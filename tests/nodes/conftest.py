@@ -54,9 +54,8 @@ def stampede(*words, node=None, cwd=None, stdin="", env=None):
         text=True,
         timeout=7200,
     )
-    # At night, each finding that a test shrinks also tests that its scenario repeats its run.
-    if os.environ.get("STAMPEDE_NIGHT"):
-        assert "does not repeat that run" not in done.stdout, done.stdout
+    # Each finding that a test shrinks also tests that its recorded scenario repeats its run.
+    assert "does not repeat that run" not in done.stdout, done.stdout
     return done.returncode, done.stdout
 
 

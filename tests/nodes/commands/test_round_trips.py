@@ -20,6 +20,7 @@ from round_trip import RoundTrips  # noqa: E402
 RUNS = count(1, 20)
 SHORT = "--events=200"
 NOT_OF_BINARIES = {"client-crash", "lasting-slow-node"}
+STUCK = ["refuses", "elects", "reads-only", "ignores"]
 
 
 def check(folder, *source, options=()):
@@ -67,3 +68,20 @@ def test_a_stuck_run_that_ends_while_clients_wait_to_ask_again(tmp_path):
     hunt = trips.hunt(0, *options)
     assert hunt["overview"][0]["failure"] == "progress: deadline"
     trips.check_run(hunt, options, max_saves=0)
+
+
+@pytest.mark.parametrize("how", count(["refuses", "elects"], STUCK))
+def test_stuck_runs_whose_deadline_passes_between_two_retries(tmp_path, how):
+    options = ["--replicas=3", "--clients=1", "--events=50", "--faults=lasting-drift"]
+    source = "--node", python("stuck.py", how)
+    trips = RoundTrips(os.environ["STAMPEDE"], tmp_path, source, [*options, "--strategy=swarm"])
+    # Under lasting faults, a scenario that loses the retry violates `stability` in the same step.
+    both = {"progress: deadline", "progress: deadline-with-faults"}
+    assert trips.check_failures(count(2, 100)) >= both
+
+
+@pytest.mark.parametrize("how", count(["reads-only"], STUCK))
+def test_stuck_runs_with_any_faults(tmp_path, how):
+    source = "--node", python("stuck.py", how)
+    options = [*count(["--replicas=3"], []), SHORT, "--strategy=swarm"]
+    RoundTrips(os.environ["STAMPEDE"], tmp_path, source, options).check_failures(count(1, 200))
