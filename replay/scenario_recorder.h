@@ -103,7 +103,7 @@ class ScenarioRecorder final : public RunObserver {
     std::string operation;
     bool is_given_up = false;  // after healing
   };
-  std::map<NodeId, Latest> latest_;  // by client
+  std::map<NodeId, Latest> latest_;  // by client, until it begins an operation after healing
   std::size_t sequence_ = 0;
   std::size_t named_faults_ = 0;
   std::vector<std::pair<std::pair<Time, std::size_t>, scenario::Step>> steps_;

@@ -129,7 +129,7 @@ OperationNumber AnyWorkload::Begin(std::uint16_t client, Time now) {
   const OperationNumber number = NextNumber(client);
   if (scripted() && finished_ && progress.asked_again == 0 && progress.question == 0) {
     progress.returned = progress.invoked - progress.outstanding.size();  // see Returned()
-    if (now != progress.latest_arrival) progress.first_attempt = progress.invoked + 1;
+    if (now != progress.retry_at) progress.first_attempt = progress.invoked + 1;
   }
   const std::uint64_t index = ++progress.invoked;
   progress.outstanding.push_back(
@@ -166,7 +166,7 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
       // would ask again. Such a client must behave as it did in the run: its pauses keep growing
       // after the last one that is listed, and it is not done while it pauses.
       const auto attempts = static_cast<std::int64_t>(ended->index - progress.first_attempt + 1);
-      progress.latest_arrival = now + PauseBeforeRetry(attempts);
+      progress.retry_at = now + PauseBeforeRetry(attempts);
       if (attempts > 1 && progress.invoked < progress.limit) --progress.returned;
     }
   } else {

@@ -187,6 +187,7 @@ class AnyWorkload {
     std::uint64_t question = 0;     // the index of its latest operation for the exam
     std::uint64_t arrived = 0;      // operations that have arrived, in an open loop
     Time latest_arrival;
+    Time retry_at;  // if scripted: an operation that begins just then counts as a retry
     std::uint64_t limit = std::numeric_limits<std::uint64_t>::max();
     std::vector<std::size_t> script;  // if scripted: all operations enqueued so far
   };
