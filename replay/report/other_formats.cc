@@ -161,9 +161,12 @@ std::string ShivizLog(const RecordedRun& run) {
     for (std::size_t j = 0; j < clock.size(); ++j) {
       if (clock[j] > 0) shown[run.NodeAt(j).ToString()] = clock[j];
     }
+    std::string event = step.text;
+    if (i + 1 == run.steps.size() && run.outcome.violation.has_value())
+      event += "  VIOLATION " + internal::HeadlineOf(*run.outcome.violation);
     // ShiViz needs each event on one line.
-    out += step.node.ToString() + " " + JsonLine(shown) + "\n" +
-           internal::WithoutControls(step.text) + "\n";
+    out += step.node.ToString() + " " + JsonLine(shown) + "\n" + internal::WithoutControls(event) +
+           "\n";
   }
   return out;
 }
