@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/limits.h"
@@ -49,6 +50,9 @@ absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
   if (!whole.ok()) return whole.status();
   if (source.kind() == internal::RunSource::Kind::kRecords) BeginInOldestVersion(whole->scenario);
   const auto start = internal::StartOfHunt(source.protocol(), whole->scenario, choices);
+  if (!start.ok() && whole->made.is_outdated)
+    return absl::InvalidArgumentError(
+        absl::StrCat(whole->made.remark, " ", start.status().message()));
   if (!start.ok()) return start.status();
   return PlayedStart{WriteScenario(*start, source.protocol().vocabulary(), ""), whole->made.remark,
                      whole->stale};

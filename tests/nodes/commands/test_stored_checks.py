@@ -22,14 +22,15 @@ class Node(stampede.Node):
             bytes(b"x" * (200 << 20))
         self.env.report(term=self.term)
         self.env.broadcast("Beat", {})
-        self.env.set_timer("tick", 0.05)
+        if self.term < 4:
+            self.env.set_timer("tick", 0.05)
 
     def on_message(self, message):
         pass
 
 stampede.serve(
     Node, name="t", messages=["Beat"], timers=["tick"], progress="whole-network",
-    checks=["election-safety"] if "unchecked" in sys.argv else ["durable-term"],
+    checks=["election-safety"] + ([] if "unchecked" in sys.argv else ["durable-term"]),
     guarantees=[word for word in sys.argv if "terms" in word and "/" not in word],
     faults=stampede.Faults(crashes=0, restarts=False),
 )
