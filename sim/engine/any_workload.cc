@@ -178,6 +178,15 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
   progress.outstanding.erase(ended);
 }
 
+void AnyWorkload::EndMissedRetries(Time now) {
+  if (!finished_) return;
+  for (Progress& client : clients_) {
+    if (client.retry_at == Time() || now <= client.retry_at) continue;
+    client.retry_at = Time();
+    client.returned = client.invoked - client.outstanding.size();
+  }
+}
+
 void AnyWorkload::Finish() {
   finished_ = true;
   for (Progress& client : clients_) {

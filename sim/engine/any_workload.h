@@ -71,6 +71,8 @@ class AnyWorkload {
     clients_[client].outstanding.clear();
     clients_[client].gone = for_good;
   }
+  // A scripted client that was expected to retry before `now`, and has not, is done.
+  void EndMissedRetries(Time now);
   void Restarted(std::uint16_t client) { clients_[client].gone = false; }
   void NumberAfter(std::uint16_t client, std::uint64_t last) { clients_[client].numbered = last; }
   // Cancels Claim(): the client was down when its next invocation was due.

@@ -224,6 +224,7 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
     return !timers_.AllSet(slots_.SlotOf(node), timer).empty();
   }
   // Whether the client waits for an answer.
+  void EndMissedRetries() { parts_.workload->EndMissedRetries(now()); }
   bool IsWaiting(std::uint16_t client) const { return workload().IsWaiting(client); }
   // Whether the client may have one more outstanding operation.
   bool HasRoom(std::uint16_t client) const { return workload().HasRoom(client); }

@@ -172,7 +172,9 @@ RunOutcome CheckedRun::Finish() {
 
 bool CheckedRun::AdvanceBefore(Time end) {
   const bool waits_for_restart = internal::WaitsOnlyForRestart(*this);
-  if (!world_->NextStep(end)) return false;
+  const bool has_stepped = world_->NextStep(end);
+  world_->EndMissedRetries();
+  if (!has_stepped) return false;
   // The replica may restart after the deadline, and then needs time to catch up.
   if (waits_for_restart) checks_->Disturb(world_->now());
   if (post_recovery_.is_under_way()) post_recovery_.BeforeChecks(*world_, *checks_);

@@ -5,7 +5,7 @@ import shlex
 import sys
 
 import pytest
-from conftest import hunt, python, stampede
+from conftest import failures, hunt, python, stampede
 
 NODE = """
 import sys
@@ -155,3 +155,31 @@ def test_a_failed_step_is_a_violation_with_a_kind(tmp_path, kind, steps):
     assert (violation["invariant"], violation["kind"]) == ("scenario", kind)
     code, said = stampede("replay", "s.jsonl", cwd=tmp_path)
     assert code == 1 and violation["summary"] in said and "Every step matches" in said, said
+
+
+WARMS_UP = """
+import random, stampede
+class Node(stampede.Node):
+    def on_start(self):
+        self.ready = False
+        self.env.set_timer("tick", 0.1)
+    def on_timer(self, timer):
+        self.ready = True
+    def on_request(self, request):
+        if self.ready:
+            return self.env.reply(request, random.getrandbits(50))
+        self.env.reply_error(request)
+stampede.serve(Node, name="t", timers=["tick"], workload="unique-ids", progress="whole-network")
+"""
+
+
+def test_an_operation_that_looks_like_a_retry_does_not_make_its_client_wait(tmp_path):
+    def scenario(pause):
+        invoke = {"invoke": {"type": "generate"}}
+        steps = [{"heal": "all"}, invoke, {"run": pause}, invoke, {"run": "30s"}, invoke]
+        cluster = {"cluster": {"replicas": 1, "clients": 1}, "network": {"latency": "1ms"}}
+        return cluster | {"steps": [*steps, {"settle": True}]}
+
+    # The client gives up after 52 ms, and would retry 10 ms later.
+    scenarios = {pause: scenario(pause) for pause in ("61ms", "62ms", "63ms")}
+    assert not any(failures(tmp_path, WARMS_UP, scenarios).values())
