@@ -29,6 +29,13 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
                                     const Violation& violation,
                                     Duration max_jump = ClockBounds().jump);
 
+// The parts of that for a scenario that must be ready at any moment. Only the first makes a run.
+// `run` is the outcome of `failing`.
+bool ExceedsFaultModel(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                       const Violation& violation, Duration max_jump);
+void MarkAsFinding(const ProtocolDriver& protocol, const RunOutcome& run, Duration max_jump,
+                   bool is_beyond_fault_model, scenario::Scenario& failing);
+
 // --- Running (recheck.cc) ------------------------------------------------------------------------
 
 // One run of a scenario.

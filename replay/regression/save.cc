@@ -138,6 +138,21 @@ void DetachFromExpectation(const ProtocolDriver& protocol, scenario::Scenario& s
   scenario.finding.emplace().demands_progress = settings.demand_progress;
 }
 
+// Makes the run, up to a step that would end the process. Returns whether it exceeds the fault
+// model.
+bool RunWatched(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                const Violation& violation, Duration max_jump, RunOutputs outputs,
+                ScenarioResult& result) {
+  const bool is_fatal = IsFatal(violation.invariant);
+  PromiseWatch promises(failing, max_jump);
+  outputs.observer = &promises;
+  if (is_fatal) outputs.until_step = violation.step - 1;
+  const bool has_steps = !is_fatal || violation.step > 1;
+  if (has_steps) result = protocol.RunScenario(failing, false, outputs).value_or(result);
+  result.run.violation = violation;
+  return has_steps && !promises.Explain(result).empty();
+}
+
 }  // namespace
 
 scenario::Scenario WithMargins(scenario::Scenario scenario, Duration max_jump,
@@ -158,6 +173,34 @@ scenario::Scenario WithMargins(scenario::Scenario scenario, Duration max_jump,
   return scenario;
 }
 
+bool ExceedsFaultModel(const ProtocolDriver& protocol, const scenario::Scenario& failing,
+                       const Violation& violation, Duration max_jump) {
+  ScenarioResult result;
+  return RunWatched(protocol, failing, violation, max_jump, {}, result);
+}
+
+void MarkAsFinding(const ProtocolDriver& protocol, const RunOutcome& run, Duration max_jump,
+                   bool is_beyond_fault_model, scenario::Scenario& failing) {
+  if (ChecksEnding(failing)) failing.stops_midway = false;  // a saved finding would stop
+  DetachFromExpectation(protocol, failing);
+  scenario::SavedFinding& finding = *failing.finding;
+  finding.violation = NameOfKind(*run.violation);
+  finding.is_assertion =
+      std::ranges::count(protocol.invariants(), finding.violation, &InvariantInfo::name) == 0;
+  finding.is_beyond_fault_model = is_beyond_fault_model;
+  finding.max_jump = max_jump;
+  if (run.guarantees.has_value()) failing.guarantees = run.guarantees;
+  if (LimitsOfThisProcess().has_value()) failing.limits = LimitsToStore(run.violation->invariant);
+
+  if (failing.flexible.has_value()) return;
+  const Vocabulary vocabulary = protocol.vocabulary();
+  const std::vector<bool> scheduled = ScheduledTypes(failing, vocabulary);
+  failing.flexible.emplace();
+  for (std::size_t type = 0; failing.manual_delivery && type < vocabulary.messages.size(); ++type) {
+    if (!scheduled[type]) failing.flexible->holds.emplace_back(vocabulary.messages[type]);
+  }
+}
+
 scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Scenario failing,
                                     const Violation& violation, Duration max_jump) {
   const Vocabulary vocabulary = protocol.vocabulary();
@@ -168,36 +211,17 @@ scenario::Scenario AsRegressionTest(const ProtocolDriver& protocol, scenario::Sc
   if (rewrites)
     ForEachNumberedMessage(failing,
                            [&](auto& on, std::size_t i) { facts.SentLike(on.messages[i]); });
-  PromiseWatch promises(failing, max_jump);
   RunOutputs outputs;
-  outputs.observer = &promises;
   outputs.on_step = [&](const StepView& step, const auto&) { facts.OnStep(step); };
-  if (is_fatal) outputs.until_step = violation.step - 1;
   ScenarioResult result;
-  const bool has_steps = !is_fatal || violation.step > 1;
-  if (has_steps) result = protocol.RunScenario(failing, false, outputs).value_or(result);
-  if (result.run.violation.has_value()) failing.guarantees = result.run.guarantees;
-  if (LimitsOfThisProcess().has_value()) failing.limits = LimitsToStore(violation.invariant);
-  result.run.violation = violation;
-  const bool is_beyond = has_steps && !promises.Explain(result).empty();
+  const bool is_beyond = RunWatched(protocol, failing, violation, max_jump, outputs, result);
 
-  if (ChecksEnding(failing)) failing.stops_midway = false;  // a saved finding would stop
-  DetachFromExpectation(protocol, failing);
-  scenario::SavedFinding& finding = *failing.finding;
-  finding.violation = NameOfKind(violation);
-  finding.is_assertion =
-      std::ranges::count(protocol.invariants(), finding.violation, &InvariantInfo::name) == 0;
-  finding.is_beyond_fault_model = is_beyond;
-  finding.max_jump = max_jump;
-
-  if (!failing.flexible.has_value()) {
-    const std::vector<bool> scheduled = ScheduledTypes(failing, vocabulary);
-    failing.flexible.emplace();
-    for (const std::uint8_t type : facts.sent_types) {
-      if (failing.manual_delivery && !scheduled[type])
-        failing.flexible->holds.emplace_back(vocabulary.messages[type]);
-    }
-  }
+  const bool was_flexible = failing.flexible.has_value();
+  MarkAsFinding(protocol, result.run, max_jump, is_beyond, failing);
+  std::erase_if(failing.flexible->holds, [&](const std::string& name) {
+    const auto is_named = [&](std::uint8_t type) { return vocabulary.messages[type] == name; };
+    return !was_flexible && std::ranges::none_of(facts.sent_types, is_named);
+  });
   const auto is_same = [&] {
     const auto again = protocol.RunScenario(failing, false, {});
     return again.ok() && again->run.fingerprint == result.run.fingerprint &&

@@ -240,7 +240,8 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
     // The result would lack the steps with unknown names.
     if (const std::string stale = internal::UnknownNamesOf(protocol, *written); !stale.empty())
       return RefuseInput(absl::InvalidArgumentError("the file is stale. " + stale), run.name);
-    if (IsSavedAsItIs(*written, options)) return SaveTest(*written, protocol, options);
+    if (so_far != nullptr && IsSavedAsItIs(*written, options))
+      return SaveTest(*written, protocol, options);
   }
   const Executor executor = run.children.executor();
   if (executor.in_process()) return Shrink(run, output, options, executor, nullptr);

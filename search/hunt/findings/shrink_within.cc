@@ -249,12 +249,6 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& given, const Proto
 std::string ShrunkFile(const ShrinkReport& report, const ProtocolDriver& protocol,
                        const std::string& source) {
   Scenario scenario = report.test.value_or(report.shrunk.scenario);
-  // After an interrupt there is no test, but the file must still say what found it.
-  if (!report.test.has_value() && report.before.violation.has_value()) {
-    scenario.guarantees = report.before.guarantees;
-    if (auto limits = internal::LimitsToStore(report.before.violation->invariant))
-      scenario.limits = limits;
-  }
   if (scenario.title.empty() && !report.violation.invariant.empty()) {
     scenario.title = internal::HeadlineOf(report.violation);
   }

@@ -7,6 +7,7 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/readable.h"
+#include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/explicit_steps.h"
@@ -35,7 +36,6 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   if (!first->run.violation.has_value())
     return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
   original_run_ = first->run;
-  if (!is_of_other_run_) HandOver(scenario, original_run_);
   if (IsFatal(violation().invariant) || violation().invariant == kStormName) budget_.NoteDearRuns();
   // Of the variants of a run that hangs, many hang, too.
   if (auto shorter = executor_.children();
@@ -51,6 +51,18 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   RunInspector inspect;
   if (inspects_) inspect = [this](const auto& make_run) { return Inspect(make_run); };
   guard_.emplace(protocol_, original_, limits_.choices, std::move(inspect));
+  if (!is_of_other_run_ && limits_.on_improvement) {
+    // The guard admits no variant that exceeds the fault model further.
+    budget_.WithoutCounting([&] {
+      const std::string beyond = KeepingStart(original_, [&] {
+        return ExceedsFaultModel(protocol_, original_, violation(), guard_->MaxJump(original_))
+                   ? "beyond"
+                   : "";
+      });
+      is_beyond_fault_model_ = !beyond.empty();
+    });
+  }
+  if (!is_of_other_run_) HandOver(scenario, original_run_);
   best_ = best_timed_ = Measure({original_});
   if (limits_.rules != nullptr) rules_ = limits_.rules(*this);
   return absl::OkStatus();
@@ -160,6 +172,9 @@ void Shrinker::HandOver(Scenario scenario, const RunOutcome& run) {
   if (!limits_.on_improvement) return;
   scenario.expect.violation = run.violation->invariant;
   ShrinkReport report;
+  // Without the keys of a finding, it would pass after any edit, and a corpus would drop it.
+  MarkAsFinding(protocol_, run, guard_->MaxJump(scenario), is_beyond_fault_model_,
+                report.test.emplace(scenario));
   report.shrunk = {std::move(scenario), budget_.runs};
   report.seconds = budget_.elapsed();
   report.cut_short = report.interrupted = true;

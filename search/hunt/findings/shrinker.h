@@ -194,7 +194,8 @@ class Shrinker {
   bool is_small_plan_ = false;
 
   // For ShrinkLimits::on_improvement.
-  bool is_of_other_run_ = false;         // see ShrinkAnother(), whose caller judges the result
+  bool is_of_other_run_ = false;  // see ShrinkAnother(), whose caller judges the result
+  bool is_beyond_fault_model_ = false;
   std::size_t fewest_actions_ = 0;       // of the scenarios that were handed over
   std::optional<Scenario> unconfirmed_;  // has fewer, but is not yet known to fail alike
   std::uint64_t next_confirmation_ = 0;  // in spent events
