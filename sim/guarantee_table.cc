@@ -36,6 +36,12 @@ std::vector<Guarantee> GuaranteesBehind(std::string_view invariant, std::string_
   return AsList(behind);
 }
 
+bool WasCheckedByDefault(Guarantee guarantee) {
+  using enum Guarantee;
+  return Guarantees{kMonotonicTerms, kStableVotes, kFinishesRecovery, kTermsRestartWithEpochs}.Has(
+      guarantee);
+}
+
 Guarantees AsSet(std::span<const Guarantee> list) {
   Guarantees set;
   for (const Guarantee one : list) set.Add(one);

@@ -13,6 +13,9 @@ namespace stampede::internal {
 // The guarantees without which a run may not show this violation. An empty `kind` stands for all.
 std::vector<Guarantee> GuaranteesBehind(std::string_view invariant, std::string_view kind = "");
 
+// Whether its check needed no declaration in some earlier release.
+bool WasCheckedByDefault(Guarantee guarantee);
+
 Guarantees AsSet(std::span<const Guarantee> list);
 std::vector<Guarantee> AsList(Guarantees set);
 

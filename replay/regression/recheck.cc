@@ -25,6 +25,7 @@
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 #include "stampede/replay/shrink/scenario_faults.h"
+#include "stampede/sim/guarantee_table.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -352,26 +353,30 @@ class Rechecker {
 
 // Adds the reasons why the check that found the failure may not have judged these runs.
 void AddDoubts(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-               Rechecked& rechecked) {
+               SearchChoice::Depth depth, Rechecked& rechecked) {
   const StoredCheck check = CheckOf(scenario);
   if (rechecked.stale.empty()) rechecked.stale = WhyCheckIsOff(protocol, check);
   const OlderFileDoubt doubt = DoubtOlderFile(protocol, check, [&](Guarantee one) {
     scenario::Scenario stricter = scenario;
     stricter.guarantees.emplace().push_back(one);
-    return RunAttempt(protocol, stricter).value_or(Attempt()).result.run.violation;
+    auto attempt = RunAttempt(protocol, stricter);
+    if (attempt.ok() && stricter.flexible.has_value()) {
+      const Rechecked near = Rechecker(protocol, stricter, *attempt, {})
+                                 .Run(std::min(depth, SearchChoice::Depth::kNear));
+      if (near.failing.has_value()) attempt = RunAttempt(protocol, *near.failing);
+    }
+    return attempt.value_or(Attempt()).result.run.violation;
   });
   if (doubt.text.empty()) return;
-  if (!doubt.violation.has_value()) {
+  if (!doubt.guarantee.has_value()) {
     rechecked.doubt = doubt.text + R"( Otherwise add "limits": {} to the scenario.)";
     return;
   }
   rechecked.doubt = doubt.text + R"( Otherwise add "guarantees": [] to the scenario.)";
-  // Any backup that ignores clients violates `progress` with every-node-responds, also once a
-  // deadlock is fixed. Only its title shows that such a file was saved for another failure.
-  const bool is_of_other_failure =
-      scenario.title.starts_with(check.invariant + ": ") &&
-      WithoutData(scenario.title) != WithoutData(HeadlineOf(*doubt.violation));
-  if (scenario.finding.has_value() && !is_of_other_failure && rechecked.stale.empty())
+  // Other guarantees can have found the failure only if the program declared them, and has since
+  // withdrawn them. Most never did: any backup that ignores clients breaks every-node-responds.
+  if (scenario.finding.has_value() && WasCheckedByDefault(*doubt.guarantee) &&
+      rechecked.stale.empty())
     rechecked.stale = std::exchange(rechecked.doubt, "");
 }
 
@@ -505,7 +510,7 @@ Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scen
     rechecked = TryOtherSalts(protocol, scenario, first);
   }
   if (!first.result.run.violation.has_value() && !rechecked.failing.has_value())
-    AddDoubts(protocol, scenario, rechecked);
+    AddDoubts(protocol, scenario, depth, rechecked);
   return rechecked;
 }
 

@@ -11,6 +11,7 @@
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/sim/guarantee_table.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 
@@ -95,16 +96,17 @@ OlderFileDoubt DoubtOlderFile(
                 ", but does not store that limit. If its hunt had that option, pass it again.",
             std::nullopt};
   }
-  if (check.guarantees.has_value()) return {};
+  // Binaries report no terms and get no lone requests, and their runs are slow.
+  if (check.guarantees.has_value() || StepsAreOpaque(protocol.vocabulary())) return {};
   const Guarantees declared = protocol.guarantees();
   for (const Guarantee one : GuaranteesBehind(check.invariant, check.kind)) {
     if (declared.Has(one) || declared.Contradicts(one)) continue;
-    std::optional<Violation> violation = repeat(one);
+    const std::optional<Violation> violation = repeat(one);
     if (!violation.has_value() || violation->invariant != check.invariant) continue;
     return {absl::StrCat("It violates ", check.invariant, " only with the guarantee ",
                          std::string(EnumName(one)),
                          ", which the program does not declare. Declare it if it is true."),
-            std::move(violation)};
+            one};
   }
   return {};
 }

@@ -39,7 +39,7 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
 // reason.
 struct OlderFileDoubt {
   std::string text;                    // names the guarantee or the limit; empty: no doubt
-  std::optional<Violation> violation;  // that only an undeclared guarantee shows
+  std::optional<Guarantee> guarantee;  // the undeclared one with which the run fails
 };
 // Call this for a run that has passed. `repeat` makes it again with one more guarantee.
 OlderFileDoubt DoubtOlderFile(

@@ -268,7 +268,8 @@ TEST_P(ReportsTest, AFindingKeepsTheGuaranteeThatFoundIt) {
     saved.guarantees.reset();  // as in a file of an earlier release
     const internal::Attempt passed = internal::RunAttempt(*driver, saved).value();
     EXPECT_FALSE(passed.result.run.violation.has_value());
-    EXPECT_THAT(Recheck(*driver, saved, passed, internal::SearchChoice::Depth::kNone).stale,
+    const auto rechecked = Recheck(*driver, saved, passed, internal::SearchChoice::Depth::kNone);
+    EXPECT_THAT(guarantee == kTermsSpanEpochs ? rechecked.doubt : rechecked.stale,
                 testing::HasSubstr(EnumName(guarantee)));
   }
 }

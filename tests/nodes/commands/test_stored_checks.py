@@ -15,9 +15,10 @@ class Node(stampede.Node):
     def on_start(self):
         self.term = 0
         self.env.set_timer("tick", 0.05)
+        self.fall = 3 if "late" in sys.argv else 2
 
     def on_timer(self, timer):
-        self.term += -1 if "falls" in sys.argv and self.term == 2 else 1
+        self.term += -1 if "falls" in sys.argv and self.term == self.fall else 1
         if "grows" in sys.argv:
             bytes(b"x" * (200 << 20))
         self.env.report(term=self.term)
@@ -85,14 +86,12 @@ def test_an_older_file_that_fails_only_with_a_guarantee_is_stale(tmp_path, node)
     assert not project.survives_pruning(node("falls"))
 
 
-def test_an_older_file_of_another_failure_passes_but_names_the_guarantee(tmp_path, node):
+def test_an_older_file_is_also_searched_with_the_guarantee(tmp_path, node):
     project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
     project.edit(lambda scenario: scenario.pop("guarantees"))
-    project.edit(lambda scenario: scenario.update(title="durable-term: r0 starts again in term 0"))
-    (project.story.parent / "story.trace.jsonl.zst").unlink()
-    code, said = project.do(node("falls"), "run", project.test, "--search=none")
-    assert code == 0 and "warning" in said and "monotonic-terms" in said, said
-    assert project.survives_pruning(node("falls"))
+    assert project.do(node("falls", "late"), "run", project.test, "--search=none")[0] == 0
+    code, said = project.do(node("falls", "late"), "run", project.test, "--search=near")
+    assert code == 4 and "monotonic-terms" in said, said
 
 
 @pytest.mark.parametrize(
@@ -105,6 +104,11 @@ def test_a_guarantee_of_the_post_recovery_check_is_turned_on_again(tmp_path, def
     for words in (["run", project.test], ["replay", project.trace], ["rerun", "found"]):
         code, said = project.do(python("assumes.py", "batches"), *words)
         assert code == 1 and f"checks the guarantee {guarantee}" in said, said
+
+    # No release checked these without a declaration, so an older test only names them.
+    project.edit(lambda scenario: scenario.pop("guarantees"))
+    code, said = project.do(python("assumes.py", "batches"), "run", project.test, "--search=none")
+    assert code == 0 and "only with the guarantee" in said, said
 
 
 @pytest.mark.parametrize("edit", ["unchecked", "terms-restart-with-epochs"])
