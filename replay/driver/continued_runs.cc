@@ -63,12 +63,11 @@ class ContinuedRuns final : public SeededRuns {
   };
 
   ContinuedRuns(const scenario::Scenario& start, RunSpec spec, std::vector<Model> models,
-                bool exact_events, std::string stale)
+                bool exact_events)
       : start_(std::make_shared<const scenario::Scenario>(start)),
         spec_(std::move(spec)),
         models_(std::move(models)),
-        exact_events_(exact_events),
-        stale_(std::move(stale)) {}
+        exact_events_(exact_events) {}
 
   std::unique_ptr<RunWorker> NewWorker() const override {
     return std::make_unique<ContinuedWorker>(*this, models_[0].runs->NewWorker()->totals());
@@ -113,7 +112,6 @@ class ContinuedRuns final : public SeededRuns {
   const ProtocolDriver& protocol() const override { return models_[0].runs->protocol(); }
   // A scenario has no bounds on leaders unless it asks for them, and that is nobody's choice.
   std::vector<std::string> disabled() const override { return start_->disable; }
-  std::string why_stale() const override { return stale_; }
   bool mix_matters() const override { return models_[0].runs->mix_matters(); }
 
  private:
@@ -130,7 +128,6 @@ class ContinuedRuns final : public SeededRuns {
   const RunSpec spec_;
   const std::vector<Model> models_;
   const bool exact_events_;
-  const std::string stale_;
 };
 
 absl::Status CheckThatScenarioDecides(const RunChoices& choices) {
@@ -220,8 +217,7 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
 
 absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& protocol,
                                                           const scenario::Scenario& start,
-                                                          const RunChoices& choices,
-                                                          std::string stale) {
+                                                          const RunChoices& choices) {
   auto spec = SpecOfScenario(protocol, start);
   if (!spec.ok()) return spec.status();
   // A walk sets all faults of nodes and links itself.
@@ -247,7 +243,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& 
   }
   if (!models.empty())
     return std::make_unique<ContinuedRuns>(start, *std::move(spec), std::move(models),
-                                           choices.exact_events, std::move(stale));
+                                           choices.exact_events);
   if (!refused.ok()) return refused;
   return absl::InvalidArgumentError("--strategy: only these can continue from this scenario: " +
                                     possible);

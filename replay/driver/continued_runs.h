@@ -3,7 +3,6 @@
 #define STAMPEDE_REPLAY_DRIVER_CONTINUED_RUNS_H_
 
 #include <memory>
-#include <string>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -18,11 +17,10 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
                                                const RunChoices& choices);
 
 // `start` is from StartOfHunt(). It fixes the cluster; `choices` decide about faults and
-// operations. `stale` is their why_stale().
+// operations.
 absl::StatusOr<std::unique_ptr<SeededRuns>> OpenContinued(const ProtocolDriver& protocol,
                                                           const scenario::Scenario& start,
-                                                          const RunChoices& choices,
-                                                          std::string stale);
+                                                          const RunChoices& choices);
 
 }  // namespace stampede::internal
 

@@ -132,8 +132,6 @@ class SeededRuns {
   virtual std::vector<std::string> disabled() const { return SpecOf(0).disabled; }
   // Why the runs check no liveness, though the user did not disable it; "" if they do.
   virtual std::string why_no_liveness() const { return ""; }
-  // If they continue a stored finding: why their passing does not show that it is fixed, or "".
-  virtual std::string why_stale() const { return ""; }
 
   // False if the kinds of operations are all alike in these runs.
   virtual bool mix_matters() const { return true; }

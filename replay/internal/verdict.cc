@@ -152,8 +152,7 @@ std::vector<Caveat> CaveatsOf(const SeededRuns& runs) {
     AddUnjudgedBounds(runs, caveats);
   }
   AddUntriedUpgrades(runs, caveats);
-  if (const std::string why = runs.why_stale(); !why.empty())
-    caveats.push_back(MakeCaveat(CaveatKind::kStale, {why}));
+
   return caveats;
 }
 

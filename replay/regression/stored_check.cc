@@ -76,10 +76,12 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
            "without other threads.";
   }
   if (option == kMemoryOption && limits->memory == 0)
-    return head + ", but memory has no limit here, because of --memory 0 or a sanitizer.";
+    return head +
+           ", but memory has no limit here, because of --memory 0 or a sanitizer. Run it without "
+           "that.";
   if (limits->memory > exceeded.memory.value_or(limits->memory) ||
       limits->step_timeout > exceeded.step_timeout.value_or(limits->step_timeout))
-    return head + ", but the command line raises that limit.";
+    return head + ", but the command line raises that limit. Omit the option.";
   return "";
 }
 

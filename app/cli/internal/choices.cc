@@ -470,7 +470,8 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
     chosen.choices.defect = start->defect;
     chosen.start = files.front();
     chosen.start_digest = start->digest;
-    chosen.start_limits = start->limits;
+    chosen.start_check = start->check;
+    chosen.start_stale = start->stale;
     chosen.idle.notes.insert(chosen.idle.notes.end(), start->notes.begin(), start->notes.end());
   }
 

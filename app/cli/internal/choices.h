@@ -15,7 +15,7 @@
 #include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/replay/driver/protocol_registry.h"
-#include "stampede/scenarios/stored_limits.h"
+#include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
 
@@ -30,7 +30,8 @@ struct ChosenRuns {
   internal::IdleChoices idle;
   std::string start = {};  // the file that each run plays first, if any
   std::string start_digest = {};
-  std::optional<StoredLimits> start_limits = {};
+  internal::StoredCheck start_check = {};
+  std::string start_stale = {};
 
   // The arguments that replay the run of this run seed: "replay 7 --defect ...".
   std::string ReplayArguments(std::uint64_t run_seed) const;

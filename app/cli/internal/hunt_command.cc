@@ -68,7 +68,7 @@ absl::Status CheckHuntArguments(HuntArguments& options) {
     plan.time = errors.Take(ParseSpan(options.time.empty() ? "60s" : options.time));
   }
   errors.Note(options.children.Parse());
-  options.children = options.children.For(options.chosen->start_limits);
+  options.children = options.children.For(options.chosen->start_check.limits);
   if (!options.shrink_for.empty()) options.shrink_time = errors.Take(ParseSpan(options.shrink_for));
   errors.Note(ParseAllowance(options.allow_undecided).status(), "--allow-undecided");
   options.possible_faults = PossibleFaults(*options.chosen->runs);
@@ -233,6 +233,12 @@ int RunHunt(const HuntArguments& options) {
   }
   if (options.dry_run) return DryRun(options);
   std::vector<internal::Caveat> caveats = internal::CaveatsOf(*options.chosen->runs);
+  const ChosenRuns& chosen = *options.chosen;
+  const std::string stale =
+      chosen.start_stale.empty()
+          ? WhyCheckIsOff(*chosen.protocol, chosen.start_check, options.children.enforced())
+          : chosen.start_stale;
+  if (!stale.empty()) caveats.push_back(MakeCaveat(internal::CaveatKind::kStale, {stale}));
   const auto baseline =
       StartBaseline(options.baseline, options.context, &*options.chosen, options.children, caveats);
   if (!baseline.ok()) return RefuseInput(baseline.status(), "--baseline");

@@ -14,12 +14,14 @@ namespace stampede {
 void ChildOptions::AddTo(Subcommand& command) {
   command.Group("Step limits");
   command.Add("--step-timeout", step_timeout_,
-              "A step that computes or waits longer than this is a violation, `hang`");
+              "A step that computes or waits longer than this is a violation, `hang`. Default: "
+              "what a stored finding has, or 5s");
   command.Add(
       "--memory", memory_,
       std::string("Extra memory that a run may use, such as 512MiB. Exceeding it is a violation: "
-                  "`memory` in a step, `internal-error` between steps. Capped at half of the "
-                  "machine's memory. 0: no limit") +
+                  "`memory` in a step, `internal-error` between steps. 0: no limit. Default: what "
+                  "a stored finding has, or 4GiB, "
+                  "but at most half of the machine's memory") +
           (HoldsMemoryLimit() ? ""
                               : ". No effect in this build: a sanitizer owns the address space"));
   command.AddFlag("--in-process", in_process_,
@@ -33,9 +35,12 @@ absl::Status ChildOptions::Parse() {
   // A debugger is started once, so one process makes all runs.
   if (internal::NodeIsDebugger()) in_process_ = true;
   OptionErrors errors;
-  limits_.step_timeout = errors.Take(ParseSpan(step_timeout_), "--step-timeout");
-  limits_.memory = errors.Take(ParseBytes(memory_), "--memory");
-  if (limits_.memory == ChildLimits().memory) limits_.memory = internal::UsualLimits().memory;
+  limits_ = internal::UsualLimits();
+  limits_.is_step_timeout_given = !step_timeout_.empty();
+  limits_.is_memory_given = !memory_.empty();
+  if (limits_.is_step_timeout_given)
+    limits_.step_timeout = errors.Take(ParseSpan(step_timeout_), "--step-timeout");
+  if (limits_.is_memory_given) limits_.memory = errors.Take(ParseBytes(memory_), "--memory");
   return errors.first();
 }
 

@@ -39,8 +39,8 @@ class ChildOptions {
 
  private:
   bool in_process_ = false;
-  std::string step_timeout_ = "5s";
-  std::string memory_ = "4GiB";
+  std::string step_timeout_;
+  std::string memory_;
   ChildLimits limits_;
 };
 

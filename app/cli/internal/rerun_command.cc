@@ -162,8 +162,10 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
 }
 
 std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
+  std::string doubts;
+  for (const std::string& doubt : repeated.doubts) doubts += "  " + doubt + "\n";
   if (all == 0)
-    return "No run of this hunt has violated an invariant, so there is none to repeat.\n";
+    return "No run of this hunt has violated an invariant, so there is none to repeat.\n" + doubts;
   const std::size_t failing = repeated.failing.size();
   std::string text = WithCommas(failing) + " of " + WithCommas(repeated.runs) +
                      (failing == 1 ? " still fails.\n" : " still fail.\n");
@@ -174,7 +176,7 @@ std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
     text += Counted(repeated.undecided.size(), "run is", "runs are") +
             " undecided, such as run seed " + std::to_string(repeated.undecided[0]) + ".\n";
   }
-  for (const std::string& doubt : repeated.doubts) text += "  " + doubt + "\n";
+  text += doubts;
   if (failing > 0 || !repeated.undecided.empty()) return text;
   return text +
          "That does not prove the fix: an edit can move a seed off its bug. Only a new hunt "
@@ -194,20 +196,23 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   // These failures of the hunt are not repeated, so they must not count as cleared.
   const bool was_nondeterministic =
       std::erase_if(merged->findings, [](const auto& one) { return !one.outcome.has_value(); }) > 0;
-  if (was_nondeterministic)
-    LogInfo("runs that were not deterministic are left out: only a new hunt checks that");
   const bool had_failing_entry = std::ranges::any_of(
       merged->conditions().corpus.failing, [](const auto& entry) { return !entry.is_allowed; });
-  if (had_failing_entry)
-    LogInfo("the corpus entries that failed in the hunt are left out: `corpus list` checks them");
-  const auto repeated = Repeat(*merged, *chosen, options, context);
+  auto repeated = Repeat(*merged, *chosen, options, context);
   if (!repeated.ok()) return ReportFailure(repeated.status());
+
+  if (was_nondeterministic)
+    repeated->doubts.insert(
+        "Runs that were not deterministic are left out: only a new hunt checks that.");
+  if (had_failing_entry)
+    repeated->doubts.insert(
+        "The corpus entries that failed in the hunt are left out: `corpus list` checks them.");
 
   int exit_code = repeated->failing.empty() ? kNothingFound : kViolationFound;
   for (const std::string& unread : merged->unread) LogError("not read: " + unread);
   if (!merged->damaged.empty() || !merged->unread.empty())
     exit_code = FirstOf(exit_code, kBadInput);
-  if (!repeated->undecided.empty() || was_nondeterministic || had_failing_entry)
+  if (!repeated->undecided.empty() || !repeated->doubts.empty())
     exit_code = FirstOf(exit_code, kUndecided);
   if (repeated->runs < merged->findings.size()) exit_code = FirstOf(exit_code, kWasInterrupted);
 

@@ -90,12 +90,13 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   if (!played.ok()) return played.status();
   auto start = ParseScenario(played->scenario, protocol.vocabulary());
   if (!start.ok()) return start.status();
-  auto runs = internal::OpenContinued(protocol, *start, choices, played->stale);
+  auto runs = internal::OpenContinued(protocol, *start, choices);
   if (!runs.ok()) return runs.status();
   std::vector<std::string> notes = NotesOn(*start);
   if (!played->remark.empty()) notes.push_back(paths[0] + ": " + played->remark);
-  return StartFile{*std::move(runs), start->defect, std::to_string(SubKey(0, played->scenario)),
-                   std::move(notes), (*source)->check().limits};
+  return StartFile{
+      *std::move(runs), start->defect,      std::to_string(SubKey(0, played->scenario)),
+      std::move(notes), (*source)->check(), played->stale};
 }
 
 }  // namespace

@@ -3,13 +3,12 @@
 #define STAMPEDE_CLI_INTERNAL_START_FILE_H_
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_registry.h"
-#include "stampede/scenarios/stored_limits.h"
+#include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
 
@@ -18,7 +17,8 @@ struct StartFile {
   std::string defect;
   std::string digest;              // of the scenario
   std::vector<std::string> notes;  // on how it differs now, and on steps that would outlast it
-  std::optional<StoredLimits> limits;
+  internal::StoredCheck check;
+  std::string stale;  // see Rechecked
 };
 
 // `paths` are one scenario or trace, or the folders with the records of a cluster.

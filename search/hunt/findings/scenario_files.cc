@@ -422,7 +422,7 @@ class FileInChild {
   const ProtocolRegistry& protocols_;
   const ScenarioRunOptions& options_;
   const ChildLimits limits_ =
-      internal::LimitsFor(internal::CheckOfFile(text_.value_or("")).limits, options_.limits);
+      internal::LimitsToJudge(internal::CheckOfFile(text_.value_or("")), options_.limits);
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();

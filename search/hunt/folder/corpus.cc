@@ -111,9 +111,10 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     verdict.doubt = rechecked.doubt;
     return verdict;
   };
-  const auto called = RunExecutor(internal::LimitsFor(scenario.limits, limits)).Call([&] {
-    return internal::ResultText(recheck());
-  });
+  const auto called =
+      RunExecutor(internal::LimitsToJudge(internal::CheckOf(scenario), limits)).Call([&] {
+        return internal::ResultText(recheck());
+      });
   if (!called.ok()) return called.status();
   if (!called->death.has_value()) return internal::ReadResult<CorpusVerdict>(called->value);
   if (called->death->from_outside)
@@ -232,7 +233,7 @@ CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
   const auto trace = ReadFile(folder + "/" + kTraceFile);
   if (!trace.ok()) return verdict;
   CallOptions options;
-  options.limits = internal::LimitsFor(internal::CheckOfFile(*trace).limits, limits);
+  options.limits = internal::LimitsToJudge(internal::CheckOfFile(*trace), limits);
   const auto called = CallInChild(
       [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace, is_old)); }, options);
   if (!called.ok()) return verdict;
@@ -318,7 +319,7 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
   };
   const auto called =
-      RunExecutor(internal::LimitsFor(scenario->limits, limits))
+      RunExecutor(internal::LimitsToJudge(internal::CheckOf(*scenario), limits))
           .CallTrying(
               [&](const RunExecutor& variants) { return internal::ResultText(shorten(variants)); },
               {}, IsFatal(entry.invariant));

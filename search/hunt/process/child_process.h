@@ -36,6 +36,9 @@ struct ChildLimits {
   std::chrono::milliseconds step_timeout = std::chrono::seconds(5);
   // Bytes by which the process may grow during a run; 0: no limit.
   std::uint64_t memory = std::uint64_t{4} << 30;
+  // The user has asked for the value, so it overrides a stored one even if it is the default.
+  bool is_step_timeout_given = false;
+  bool is_memory_given = false;
 };
 
 // Whether ChildLimits::memory is enforced. False if a sanitizer owns the address space.

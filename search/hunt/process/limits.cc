@@ -17,8 +17,10 @@ ChildLimits UsualLimits() {
 ProcessLimits ProcessLimitsOf(const ChildLimits& limits) {
   ProcessLimits own = {Milliseconds(limits.step_timeout.count()),
                        HoldsMemoryLimit() ? limits.memory : 0};
-  if (limits.step_timeout != ChildLimits().step_timeout) own.chosen.step_timeout = own.step_timeout;
-  if (limits.memory != ChildLimits().memory && limits.memory != UsualLimits().memory)
+  if (limits.is_step_timeout_given || limits.step_timeout != ChildLimits().step_timeout)
+    own.chosen.step_timeout = own.step_timeout;
+  if (limits.is_memory_given ||
+      (limits.memory != ChildLimits().memory && limits.memory != UsualLimits().memory))
     own.chosen.memory = limits.memory;
   return own;
 }
@@ -32,6 +34,19 @@ ChildLimits LimitsFor(const std::optional<StoredLimits>& stored, const ChildLimi
         std::max<std::int64_t>(stored->step_timeout->microseconds() / 1'000, 1));
   }
   if (!chosen.memory.has_value()) limits.memory = stored->memory.value_or(limits.memory);
+  return limits;
+}
+
+ChildLimits LimitsToJudge(const StoredCheck& check, const ChildLimits& given) {
+  ChildLimits limits = LimitsFor(check.limits, given);
+  if (!check.limits.has_value()) return limits;
+  const ChildLimits own = LimitsFor(check.limits, UsualLimits());
+  const std::string_view exceeded = LimitBehind(check.invariant);
+  if (exceeded == kStepTimeoutOption && check.limits->step_timeout.has_value())
+    limits.step_timeout = std::min(limits.step_timeout, own.step_timeout);
+  if (exceeded == kMemoryOption && check.limits->memory.value_or(0) != 0 &&
+      (limits.memory == 0 || limits.memory > own.memory))
+    limits.memory = own.memory;
   return limits;
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "stampede/hunt/process/child_process.h"
+#include "stampede/replay/regression/stored_check.h"
 #include "stampede/scenarios/stored_limits.h"
 
 namespace stampede::internal {
@@ -18,6 +19,9 @@ ProcessLimits ProcessLimitsOf(const ChildLimits& limits);
 // The limits under which to repeat a stored run: its own, except where the user has chosen others
 // in `given`.
 ChildLimits LimitsFor(const std::optional<StoredLimits>& stored, const ChildLimits& given);
+// The same for a command whose options are meant for many files: they do not raise the limit that
+// this one exceeded.
+ChildLimits LimitsToJudge(const StoredCheck& check, const ChildLimits& given);
 
 }  // namespace stampede::internal
 

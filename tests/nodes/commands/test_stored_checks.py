@@ -129,9 +129,14 @@ def test_a_check_that_cannot_be_turned_on_makes_every_form_stale(tmp_path, node,
 def test_a_limit_cannot_be_lost(tmp_path, node):
     project = Project(tmp_path, node("grows"), "--replicas=1", "--memory=100M")
     run = ["run", project.test, "--search=none"]
-    assert project.do(node("grows"), *run)[0] == 1
-    for option in "--memory=8G", "--memory=0", "--in-process":
-        code, said = project.do(node("grows"), *run, option)
+    for option in "--memory=8G", "--memory=0":  # it may be meant for other files
+        assert project.do(node("grows"), *run, option)[0] == 1
+    for words in (
+        [*run, "--in-process"],
+        ["replay", project.test, "--search=none", "--memory=4GiB"],
+        ["hunt", project.test, "--runs=1", "--faults=none", "--memory=0"],
+    ):
+        code, said = project.do(node("grows"), *words)
         assert code == 4 and "It exceeded --memory 100MiB, but" in said, said
 
     project.edit(lambda scenario: scenario.pop("limits"))

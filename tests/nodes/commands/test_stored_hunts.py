@@ -80,6 +80,9 @@ def test_an_unknown_limit_clears_nothing(greedy, tmp_path, flag):
     low = LIMITS[flag][0]
     assert greedy(*HUNT, "--runs=1", flag, low, bug=flag)[0] == 1
     forget_limits(tmp_path / "found")
+    assert greedy("rerun", "found", "--no-shrink", bug=flag)[0] == 1, "its command has the limit"
+    file = tmp_path / "found/hunt.json"
+    file.write_text(file.read_text().replace(f" {flag} {low}", ""))
     code, said = greedy("rerun", "found", bug=flag)
     assert code == 4 and f"{flag}, but does not store that limit" in said, said
     assert greedy("rerun", "found", "--no-shrink", flag, low, bug=flag)[0] == 1

@@ -214,6 +214,7 @@ class OneHunt {
                                    {},
                                    "a corpus entry cannot be run"});
     } else if (!verdict.is_conclusive() && !StillFails(verdict)) {
+      const bool may_be_open = !verdict.stale.empty() && verdict.entry.fixed.empty();
       unusable_entries_.push_back(
           {verdict.stale.empty() ? kNothingFound : kUndecided,
            "stale " + verdict.entry.id,
