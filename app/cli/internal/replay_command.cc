@@ -261,12 +261,19 @@ class ReplayOutput {
   const RunOutputs& outputs() const { return outputs_; }
 
   // Closes the trace and writes the scenario and history files. Call after the run has ended.
-  absl::Status WriteFiles(const ProtocolDriver& protocol, const RunOutcome& outcome) {
+  absl::Status WriteFiles(const internal::RunSource& source, const RunOutcome& outcome) {
+    const ProtocolDriver& protocol = source.protocol();
     if (const auto status = trace_.Close(); !status.ok()) return status;
     if (!disks_.ok()) return disks_;
     if (!options_.scenario.empty()) {
-      if (outcome.violation.has_value() && outcome.violation->invariant != kScenarioName)
-        scenario_ = internal::AsRegressionTest(protocol, scenario_, *outcome.violation);
+      if (outcome.violation.has_value()) {
+        // A recording lacks the checks of a scenario, so it would pass.
+        const bool has_failed_step =
+            outcome.violation->invariant == kScenarioName && source.scenario() != nullptr;
+        scenario_ = has_failed_step
+                        ? *source.scenario()
+                        : internal::AsRegressionTest(protocol, scenario_, *outcome.violation);
+      }
       const auto status =
           WriteFile(options_.scenario, WriteScenario(scenario_, protocol.vocabulary(), ""));
       if (!status.ok()) return status;
@@ -399,7 +406,7 @@ int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
   if (!status.ok()) return RefuseInput(status);
   auto made = source.Make(recording.outputs());
   if (!made.ok()) return RefuseInput(made.status(), run.name);
-  status = recording.WriteFiles(source.protocol(), made->outcome);
+  status = recording.WriteFiles(source, made->outcome);
   if (status.ok()) status = recording.CheckShown(made->outcome);
   if (run.seed.has_value() && !made->outcome.violation.has_value())
     std::cout << internal::ShowCaveats(internal::CaveatsOf(*options.chosen->runs));

@@ -162,7 +162,8 @@ def test_a_failed_step_is_a_violation_with_a_kind(tmp_path, kind, steps):
     assert stampede("run", "s.json", "--trace=s.jsonl", cwd=tmp_path)[0] == 1
     violation = json.loads((tmp_path / "s.jsonl").read_text().splitlines()[-2])["violation"]
     assert (violation["invariant"], violation["kind"]) == ("scenario", kind)
-    code, said = stampede("replay", "s.jsonl", cwd=tmp_path)
+    code, said = stampede("replay", "s.jsonl", "--scenario=again.json", cwd=tmp_path)
+    assert stampede("run", "again.json", cwd=tmp_path)[0] == 1
     assert code == 1 and violation["summary"] in said and "Every step matches" in said, said
 
 
