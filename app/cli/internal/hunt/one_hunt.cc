@@ -216,7 +216,7 @@ class OneHunt {
     } else if (!verdict.is_conclusive() && !StillFails(verdict)) {
       const bool may_be_open = !verdict.stale.empty() && verdict.entry.fixed.empty();
       unusable_entries_.push_back(
-          {verdict.stale.empty() ? kNothingFound : kUndecided,
+          {may_be_open ? kUndecided : kNothingFound,
            "stale " + verdict.entry.id,
            "Corpus entry " + ShowVerdict(verdict),
            {},
