@@ -299,16 +299,22 @@ void CheckedRun::Violate(Violation violation) {
 
 void CheckedRun::NoteGuarantees(Violation& violation) {
   outcome_.guarantees.reset();
-  if (internal::GuaranteesBehind(violation.invariant).empty()) return;
   const Guarantees declared = checks_->guarantees();
   const Guarantees on = declared.With(world_->settings().guarantees);
   internal::GuaranteeUse use;  // a part declares its own
   checks_->AddGuaranteeUse(use);
-  const bool is_of_part = violation.invariant.find('.') != std::string::npos;
-  std::vector<Guarantee>& behind = outcome_.guarantees.emplace();
+  // A client that waits for a lone request changes the run, so any violation may depend on that.
+  internal::GuaranteeUse waits;
+  post_recovery_.AddGuaranteeUse(waits);
+  Guarantees needed = waits.checked;
   for (const Guarantee one : internal::GuaranteesBehind(violation.invariant, violation.kind)) {
-    if (!on.Has(one) && !use.checked.Has(one)) continue;
-    behind.push_back(one);
+    if (on.Has(one) || use.checked.Has(one)) needed.Add(one);
+  }
+  const std::vector<Guarantee> list = internal::AsList(needed);
+  if (!list.empty() || !internal::GuaranteesBehind(violation.invariant).empty())
+    outcome_.guarantees = list;
+  const bool is_of_part = violation.invariant.find('.') != std::string::npos;
+  for (const Guarantee one : list) {
     if (declared.Has(one) || is_of_part) continue;
     violation.details.push_back("this run checks the guarantee " + std::string(EnumName(one)) +
                                 R"(, which the program does not declare: see "guarantees" in )"
