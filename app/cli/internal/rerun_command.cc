@@ -9,6 +9,7 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/regression/stored_check.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
@@ -119,6 +120,7 @@ struct Repeated {
   std::vector<Finding> failing;
   std::optional<StoredLimits> limits_of_first;  // of `failing`
   std::vector<std::uint64_t> undecided;         // run seeds
+  std::vector<std::string> stories;             // see RepeatStories()
   std::set<std::string> doubts;                 // why some of those are undecided
 };
 
@@ -161,6 +163,39 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
   return repeated;
 }
 
+// Whether the stored run, or one near it, still has its violation.
+bool StillShowsItsBug(const internal::RunSource& source, const ChildOptions& children) {
+  const auto called = children.For(source.check().limits).executor().Call([&] {
+    const auto made = source.Make({});
+    if (!made.ok()) return "";
+    const std::optional<Violation>& violation = made->outcome.violation;
+    const bool fails =
+        violation.has_value()
+            ? internal::WithoutData(violation->invariant) ==
+                  internal::WithoutData(source.check().invariant)
+            : source.Recheck(*made, internal::SearchChoice::Depth::kNear).failing.has_value();
+    return fails ? "fails" : "";
+  });
+  return called.ok() && !called->value.empty();
+}
+
+// An edit moves a seed off its bug more easily than a scenario or a trace. Returns the commands
+// that replay those of the groups that still fail.
+std::vector<std::string> RepeatStories(const HuntSummary& summary, const RerunOptions& options,
+                                       const CommandContext& context) {
+  std::vector<std::string> commands;
+  for (const HuntGroup& each : summary.groups) {
+    if (each.folder.empty() || !each.report.has_value() || ListenForInterrupts()) continue;
+    const bool is_trace = each.report->scenario.empty();
+    const std::string file = each.folder + "/" + kStoryName + (is_trace ? ".trace.jsonl" : ".json");
+    const auto source = ReadRunFile(file, context.protocols);
+    if (!source.ok() || !StillShowsItsBug(**source, options.children)) continue;
+    commands.push_back(
+        context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));
+  }
+  return commands;
+}
+
 std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
   std::string doubts;
   for (const std::string& doubt : repeated.doubts) doubts += "  " + doubt + "\n";
@@ -177,7 +212,9 @@ std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
             " undecided, such as run seed " + std::to_string(repeated.undecided[0]) + ".\n";
   }
   text += doubts;
-  if (failing > 0 || !repeated.undecided.empty()) return text;
+  for (const std::string& command : repeated.stories)
+    text += "But a stored run of the hunt still fails: " + command + "\n";
+  if (failing > 0 || !repeated.undecided.empty() || !repeated.stories.empty()) return text;
   return text +
          "That does not prove the fix: an edit can move a seed off its bug. Only a new hunt "
          "decides.\n";
@@ -208,7 +245,12 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
     repeated->doubts.insert(
         "The corpus entries that failed in the hunt are left out: `corpus list` checks them.");
 
-  int exit_code = repeated->failing.empty() ? kNothingFound : kViolationFound;
+  // Stored runs have the hunt's defect, so they say nothing about another.
+  if (repeated->failing.empty() && options.defect.empty())
+    repeated->stories = RepeatStories(*merged, options, context);
+
+  int exit_code =
+      repeated->failing.empty() && repeated->stories.empty() ? kNothingFound : kViolationFound;
   for (const std::string& unread : merged->unread) LogError("not read: " + unread);
   if (!merged->damaged.empty() || !merged->unread.empty())
     exit_code = FirstOf(exit_code, kBadInput);
@@ -241,6 +283,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   }
   Json json = {{"runs", repeated->runs},
                {"failing", Json::array()},
+               {"failing_stories", repeated->stories},
                {"undecided", repeated->undecided.size()},
                {"why_undecided", repeated->doubts},
                {"overview", ToJson(overview)},

@@ -44,6 +44,7 @@ void HuntRecorder::OnFinding(const Finding& finding, std::string role,
   RecordedFinding recorded = Record(finding, replay_command_(finding.outcome.seed));
   recorded.role = std::move(role);
   recorded.limits = limits;
+  recorded.replay_command += internal::AsArguments(limits);
   Note(folder_->Add(recorded));
 }
 
