@@ -94,6 +94,7 @@ enum class CaveatKind : std::uint8_t {
   kGrowingRecord,
   // Of a stored run.
   kStale,
+  kFailingStart,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names("other", "environment", "answers-unchecked", "hidden-field", "no-invariants",
@@ -111,7 +112,7 @@ constexpr auto EnumNames(CaveatKind) {
                "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
                "other-version", "recovering-limits-faults", "voters-limit-faults", "non-voters",
                "shared-term", "lone-request", "undeclared", "unchecked-guarantee", "growing-record",
-               "stale");
+               "stale", "failing-start");
 }
 
 }  // namespace stampede::internal

@@ -259,6 +259,9 @@ Debugger::Answer Debugger::DoSave(const std::string& arguments) {
     return absl::InternalError(text + ", but it does not reproduce this run: " +
                                (disagreement.empty() ? "its steps differ" : disagreement));
   }
+  if (const auto& recorded = timeline_.recorded().outcome.violation;
+      recorded.has_value() && recorded->invariant == kScenarioName)
+    return text + ", because it lacks the check that failed: copy that step from the scenario\n";
   return text + "; a replay confirms this\n";
 }
 

@@ -228,6 +228,9 @@ constexpr CaveatRow kCaveatRows[] = {
      "the run: $0. Make it a DiskLog or SharedMap, and write changes with Append or Put "
      "(stampede/core/disk.h).", "", FromNotes::kListed},
     {CaveatKind::kStale, "stale", kUndecided, "The file is stale. $0", "the file is stale"},
+    {CaveatKind::kFailingStart, "failing start", kUndecided,
+     "The file itself violates $0, but only after the point at which these runs leave it. `replay` "
+     "shows that.", "the file itself fails"},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());

@@ -471,7 +471,7 @@ absl::StatusOr<ChosenRuns> ChoiceOptions::OpenWithDefect(const std::string& defe
     chosen.start = files.front();
     chosen.start_digest = start->digest;
     chosen.start_check = start->check;
-    chosen.start_stale = start->stale;
+    chosen.start_caveats = start->caveats;
     chosen.idle.notes.insert(chosen.idle.notes.end(), start->notes.begin(), start->notes.end());
   }
 

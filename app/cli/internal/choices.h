@@ -15,6 +15,7 @@
 #include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
@@ -31,7 +32,7 @@ struct ChosenRuns {
   std::string start = {};  // the file that each run plays first, if any
   std::string start_digest = {};
   internal::StoredCheck start_check = {};
-  std::string start_stale = {};
+  std::vector<internal::Caveat> start_caveats = {};
 
   // The arguments that replay the run of this run seed: "replay 7 --defect ...".
   std::string ReplayArguments(std::uint64_t run_seed) const;

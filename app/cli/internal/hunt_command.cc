@@ -234,11 +234,12 @@ int RunHunt(const HuntArguments& options) {
   if (options.dry_run) return DryRun(options);
   std::vector<internal::Caveat> caveats = internal::CaveatsOf(*options.chosen->runs);
   const ChosenRuns& chosen = *options.chosen;
-  const std::string stale =
-      chosen.start_stale.empty()
-          ? WhyCheckIsOff(*chosen.protocol, chosen.start_check, options.children.enforced())
-          : chosen.start_stale;
-  if (!stale.empty()) caveats.push_back(MakeCaveat(internal::CaveatKind::kStale, {stale}));
+  caveats.insert(caveats.end(), chosen.start_caveats.begin(), chosen.start_caveats.end());
+  // The file was played under its own limits, and these runs may have others.
+  const std::string off =
+      WhyCheckIsOff(*chosen.protocol, chosen.start_check, options.children.enforced());
+  if (!off.empty() && !HasCaveat(caveats, internal::CaveatKind::kStale))
+    caveats.push_back(MakeCaveat(internal::CaveatKind::kStale, {off}));
   const auto baseline =
       StartBaseline(options.baseline, options.context, &*options.chosen, options.children, caveats);
   if (!baseline.ok()) return RefuseInput(baseline.status(), "--baseline");

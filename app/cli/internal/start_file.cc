@@ -41,7 +41,8 @@ struct PlayedStart {
   std::string scenario;
   std::string remark;
   std::string stale;
-  STAMPEDE_FIELDS(PlayedStart, scenario, remark, stale)
+  std::string late_violation;
+  STAMPEDE_FIELDS(PlayedStart, scenario, remark, stale, late_violation)
 };
 
 absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
@@ -54,8 +55,16 @@ absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
     return absl::InvalidArgumentError(
         absl::StrCat(whole->made.remark, " ", start.status().message()));
   if (!start.ok()) return start.status();
+  // The runs leave the file before its faults heal, so they may miss what it shows after that.
+  const std::optional<Violation>& violation = whole->made.outcome.violation;
+  const bool is_late = violation.has_value() && !IsFatal(violation->invariant) &&
+                       choices.defect.empty() && choices.disable.empty() &&
+                       !source.protocol()
+                            .RunScenario(*start, false, {})
+                            .value_or(ScenarioResult())
+                            .run.violation.has_value();
   return PlayedStart{WriteScenario(*start, source.protocol().vocabulary(), ""), whole->made.remark,
-                     whole->stale};
+                     whole->stale, is_late ? violation->invariant : ""};
 }
 
 std::vector<std::string> NotesOn(const scenario::Scenario& start) {
@@ -94,9 +103,14 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   if (!runs.ok()) return runs.status();
   std::vector<std::string> notes = NotesOn(*start);
   if (!played->remark.empty()) notes.push_back(paths[0] + ": " + played->remark);
+  std::vector<internal::Caveat> caveats;
+  if (!played->stale.empty())
+    caveats.push_back(MakeCaveat(internal::CaveatKind::kStale, {played->stale}));
+  if (!played->late_violation.empty())
+    caveats.push_back(MakeCaveat(internal::CaveatKind::kFailingStart, {played->late_violation}));
   return StartFile{
       *std::move(runs), start->defect,      std::to_string(SubKey(0, played->scenario)),
-      std::move(notes), (*source)->check(), played->stale};
+      std::move(notes), (*source)->check(), std::move(caveats)};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {
@@ -18,7 +19,7 @@ struct StartFile {
   std::string digest;              // of the scenario
   std::vector<std::string> notes;  // on how it differs now, and on steps that would outlast it
   internal::StoredCheck check;
-  std::string stale;  // see Rechecked
+  std::vector<internal::Caveat> caveats;
 };
 
 // `paths` are one scenario or trace, or the folders with the records of a cluster.

@@ -16,6 +16,7 @@
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/stored_check.h"
+#include "stampede/replay/run_source.h"
 #include "stampede/replay/shrink/shrink.h"
 
 namespace stampede {
@@ -306,6 +307,14 @@ absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const Corpu
     own.children = variants.children();
     own.choices = ChoicesOfFile(*scenario);
     const auto report = ShrinkWithin(own, protocol, *scenario);
+    if (absl::IsInvalidArgument(report.status()) && !IsFatal(entry.invariant)) {
+      // That it passes does not mean that it is fixed.
+      const auto source = internal::SourceOfScenario(protocol, *scenario);
+      if (const auto made = source->Make({}); made.ok()) {
+        return absl::InvalidArgumentError(std::string(report.status().message()) + ". " +
+                                          source->RemarkOn(*made));
+      }
+    }
     if (!report.ok()) return report.status();
     CorpusEntry shorter = entry;
     if (shrink.rules != nullptr && !report->signature.empty())

@@ -56,6 +56,7 @@ class Failure:
         kept = json.loads(file.read_text())
         assert len(kept["steps"]) < len(self.whole["steps"])
         assert "Shrinking was interrupted" in kept["why"]
+        assert kept["flexible"] and kept["finding"], "or it would pass after any edit"
         assert kept.get("liveness_bound") == self.whole.get("liveness_bound")
         code, said = stampede("replay", file, node=self.node, cwd=file.parent)
         assert code == 1 and re.search(f"VIOLATION.* {self.invariant}", said), said

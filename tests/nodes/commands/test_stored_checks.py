@@ -205,3 +205,11 @@ def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     (home / "node.py").write_text(source.replace('"fetch", 0.05)', '"fetch", 0.1)'))
     code, said = stampede("rerun", "found", node=node, cwd=home)
     assert code == 1 and "0 of 1 still fail" in said and "story.json" in said, said
+
+
+def test_a_hunt_from_a_file_that_fails_late_does_not_pass(tmp_path):
+    stuck = "--defect=never-catches-up", "--seed=1", "--jobs=1", "--shrink-runs=20"
+    assert stampede("hunt", "vsr", *stuck, "--out=found", cwd=tmp_path)[0] == 1
+    [trace] = tmp_path.glob("found/groups/*/story.trace.jsonl")
+    code, said = stampede("hunt", trace, "--runs=1", "--seed=1", "--no-shrink")
+    assert code in (1, 4) and "The file itself violates" in said, said
