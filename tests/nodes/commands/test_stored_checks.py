@@ -213,3 +213,26 @@ def test_a_hunt_from_a_file_that_fails_late_does_not_pass(tmp_path):
     [trace] = tmp_path.glob("found/groups/*/story.trace.jsonl")
     code, said = stampede("hunt", trace, "--runs=1", "--seed=1", "--no-shrink")
     assert code in (1, 4) and "The file itself violates" in said, said
+
+
+FAILS_LATE = """
+import random, stampede
+class Node(stampede.Node):
+    def on_request(self, request):
+        if self.env.id == 0:
+            return self.env.reply(request, random.getrandbits(50))
+        self.env.set_timer("late", 7)
+    def on_timer(self, timer):
+        raise KeyError("only a client that waits gives this timer enough time")
+stampede.serve(Node, name="t", timers=["late"], workload="unique-ids", progress="whole-network")
+"""
+
+
+def test_a_guarantee_that_changes_the_run_is_kept_whatever_fails(tmp_path):
+    (tmp_path / "node.py").write_text(FAILS_LATE)
+    node = f"{sys.executable} node.py"
+    options = "--replicas=3", "--events=50", "--faults=none", "--guarantees=every-node-responds"
+    project = Project(tmp_path, node, *options)
+    for words in ["replay", project.trace], ["run", project.test, "--search=none"]:
+        code, said = project.do(node, *words)
+        assert code == 1 and "KeyError" in said, said
