@@ -259,8 +259,8 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   if (repeated->runs < merged->findings.size()) exit_code = FirstOf(exit_code, kWasInterrupted);
 
   const ShrinkLimits limits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)};
-  const FindingReporter reporter(context.program, *chosen,
-                                 options.children.For(repeated->limits_of_first),
+  const ChildOptions children = options.children.For(repeated->limits_of_first);
+  const FindingReporter reporter(context.program, *chosen, children,
                                  options.no_shrink ? std::nullopt : std::optional(limits));
   if (!repeated->failing.empty() && !ListenForInterrupts()) {
     if (human && !options.no_shrink)

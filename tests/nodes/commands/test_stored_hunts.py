@@ -58,6 +58,8 @@ def forget_limits(folder):
         for value in values:
             value.pop("limits", None)
         (folder / name).write_text("".join(json.dumps(value) + "\n" for value in values))
+    for trace in folder.glob("groups/*/story.trace.jsonl"):
+        trace.unlink()  # it has the limits too, under its digest
 
 
 @pytest.mark.parametrize("flag", LIMITS)
