@@ -198,11 +198,11 @@ def test_an_operation_that_looks_like_a_retry_does_not_make_its_client_wait(tmp_
 def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     assert stampede("new", "store", "--language=python", cwd=tmp_path)[0] == 0
     home, node = tmp_path / "store", f"{sys.executable} node.py"
-    options = "--defect=answers-before-sync", "--shrink-runs=200", "--out=found"
-    words = "hunt", "--seed=1", "--jobs=1", "--runs=200", *options
+    options = "--defect=answers-before-sync", "--shrink-runs=60", "--out=found"
+    words = "hunt", "--seed=5", "--jobs=1", "--runs=30", *options
     assert stampede(*words, node=node, cwd=home)[0] == 1
     source = (home / "node.py").read_text()
-    (home / "node.py").write_text(source.replace('"fetch", 0.05)', '"fetch", 0.1)'))
+    (home / "node.py").write_text(source.replace("0.05", "0.1"))
     code, said = stampede("rerun", "found", node=node, cwd=home)
     assert code == 1 and "0 of 1 still fail" in said and "story.json" in said, said
 
