@@ -260,7 +260,9 @@ void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
   }
   // The invariants have already left out the clients that are cut off, as they do in hunts. Such a
   // client must not excuse another one's hang.
-  const bool waits_for_all = !outcome.violation.has_value() || spec_.settings.demand_progress;
+  const bool waits_for_all = !outcome.violation.has_value() ||
+                             outcome.violation->invariant == kScenarioName ||
+                             spec_.settings.demand_progress;
   for (std::uint16_t client = 0; waits_for_all && client < spec_.clients && no_progress_.empty();
        ++client) {
     const std::size_t slot = faults.slots().SlotOf(NodeId::Client(client));

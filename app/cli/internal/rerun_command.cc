@@ -246,7 +246,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
         "The corpus entries that failed in the hunt are left out: `corpus list` checks them.");
 
   // Stored runs have the hunt's defect, so they say nothing about another.
-  if (repeated->failing.empty() && options.defect.empty())
+  if (repeated->runs > 0 && repeated->failing.empty() && options.defect.empty())
     repeated->stories = RepeatStories(*merged, options, context);
 
   int exit_code =

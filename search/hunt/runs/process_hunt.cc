@@ -413,9 +413,8 @@ absl::StatusOr<HuntResult> HuntInProcesses(
 void FitPlanTo(const SeededRuns& runs, HuntPlan& plan) {
   plan.portfolio = runs.is_portfolio();
   plan.branches = runs.StrategyOf(0) == Strategy::kBranches;
-  plan.begins_with_load = runs.protocol().has_load();
   // A run names its start in its configuration.
-  plan.shares_starts = runs.protocol().shares_starts() && runs.SpecOf(0).config != RunSpec().config;
+  plan.shares_starts = runs.SpecOf(0).config != RunSpec().config && runs.protocol().shares_starts();
 }
 
 absl::StatusOr<HuntResult> HuntWith(

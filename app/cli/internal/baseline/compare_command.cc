@@ -65,6 +65,7 @@ absl::Status CheckCompareOptions(CompareOptions& options) {
     plan.runs = range.size();
   }
   FitPlanTo(*options.chosen->runs, plan);  // for the run seeds of a hunt with this seed
+  plan.begins_with_load = options.chosen->protocol->has_load();
   return errors.first();
 }
 

@@ -76,6 +76,7 @@ class OneHunt {
     for (std::size_t i = 1; i < typed.size(); ++i)
       line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
     FitPlanTo(*chosen_.runs, plan_);
+    plan_.begins_with_load = chosen_.protocol->has_load();
   }
 
   int Run() {
