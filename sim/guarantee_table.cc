@@ -36,10 +36,11 @@ std::vector<Guarantee> GuaranteesBehind(std::string_view invariant, std::string_
   return AsList(behind);
 }
 
-bool WasCheckedByDefault(Guarantee guarantee) {
+bool LikelyFoundOlderFile(Guarantee guarantee) {
+  // finishes-recovery was a default too. But an observer breaks it in every run, as a backup that
+  // ignores clients breaks every-node-responds, whatever the file was saved for.
   using enum Guarantee;
-  return Guarantees{kMonotonicTerms, kStableVotes, kFinishesRecovery, kTermsRestartWithEpochs}.Has(
-      guarantee);
+  return Guarantees{kMonotonicTerms, kStableVotes, kTermsRestartWithEpochs}.Has(guarantee);
 }
 
 Guarantees AsSet(std::span<const Guarantee> list) {

@@ -13,8 +13,9 @@ namespace stampede::internal {
 // The guarantees without which a run may not show this violation. An empty `kind` stands for all.
 std::vector<Guarantee> GuaranteesBehind(std::string_view invariant, std::string_view kind = "");
 
-// Whether its check needed no declaration in some earlier release.
-bool WasCheckedByDefault(Guarantee guarantee);
+// Whether an older file that fails only with this guarantee was probably saved for that failure.
+// An earlier release made its check without a declaration, and few correct systems break it.
+bool LikelyFoundOlderFile(Guarantee guarantee);
 
 Guarantees AsSet(std::span<const Guarantee> list);
 std::vector<Guarantee> AsList(Guarantees set);

@@ -373,9 +373,7 @@ void AddDoubts(const ProtocolDriver& protocol, const scenario::Scenario& scenari
     return;
   }
   rechecked.doubt = doubt.text + R"( Otherwise add "guarantees": [] to the scenario.)";
-  // Other guarantees can have found the failure only if the program declared them, and has since
-  // withdrawn them. Most never did: any backup that ignores clients breaks every-node-responds.
-  if (scenario.finding.has_value() && WasCheckedByDefault(*doubt.guarantee) &&
+  if (scenario.finding.has_value() && LikelyFoundOlderFile(*doubt.guarantee) &&
       rechecked.stale.empty())
     rechecked.stale = std::exchange(rechecked.doubt, "");
 }

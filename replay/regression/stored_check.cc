@@ -104,7 +104,9 @@ OlderFileDoubt DoubtOlderFile(
   for (const Guarantee one : GuaranteesBehind(check.invariant, check.kind)) {
     if (declared.Has(one) || declared.Contradicts(one)) continue;
     const std::optional<Violation> violation = repeat(one);
-    if (!violation.has_value() || violation->invariant != check.invariant) continue;
+    if (!violation.has_value() || violation->invariant != check.invariant ||
+        (!check.kind.empty() && violation->kind != check.kind))
+      continue;
     return {absl::StrCat("It violates ", check.invariant, " only with the guarantee ",
                          std::string(EnumName(one)),
                          ", which the program does not declare. Declare it if it is true."),

@@ -269,7 +269,8 @@ TEST_P(ReportsTest, AFindingKeepsTheGuaranteeThatFoundIt) {
     const internal::Attempt passed = internal::RunAttempt(*driver, saved).value();
     EXPECT_FALSE(passed.result.run.violation.has_value());
     const auto rechecked = Recheck(*driver, saved, passed, internal::SearchChoice::Depth::kNone);
-    EXPECT_THAT(guarantee == kTermsSpanEpochs ? rechecked.doubt : rechecked.stale,
+    const bool is_stale = guarantee == kMonotonicTerms || guarantee == kStableVotes;
+    EXPECT_THAT(is_stale ? rechecked.stale : rechecked.doubt,
                 testing::HasSubstr(EnumName(guarantee)));
   }
 }

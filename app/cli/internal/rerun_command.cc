@@ -179,21 +179,25 @@ bool StillShowsItsBug(const internal::RunSource& source, const ChildOptions& chi
   return called.ok() && !called->value.empty();
 }
 
-// An edit moves a seed off its bug more easily than a scenario or a trace. Returns the commands
-// that replay those of the groups that still fail.
-std::vector<std::string> RepeatStories(const HuntSummary& summary, const RerunOptions& options,
-                                       const CommandContext& context) {
-  std::vector<std::string> commands;
+// An edit moves a seed off its bug more easily than a scenario or a trace. Adds the commands that
+// replay those of the groups that still fail.
+void RepeatStories(const HuntSummary& summary, const RerunOptions& options,
+                   const CommandContext& context, Repeated& repeated) {
   for (const HuntGroup& each : summary.groups) {
     if (each.folder.empty() || !each.report.has_value() || ListenForInterrupts()) continue;
     const bool is_trace = each.report->scenario.empty();
     const std::string file = each.folder + "/" + kStoryName + (is_trace ? ".trace.jsonl" : ".json");
     const auto source = ReadRunFile(file, context.protocols);
-    if (!source.ok() || !StillShowsItsBug(**source, options.children)) continue;
-    commands.push_back(
-        context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));
+    if (source.ok() && StillShowsItsBug(**source, options.children)) {
+      repeated.stories.push_back(
+          context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));
+    } else if (!is_trace && (!source.ok() || (*source)->scenario() != nullptr)) {
+      const std::string stale =
+          source.ok() ? internal::UnknownNamesOf((*source)->protocol(), *(*source)->scenario())
+                      : std::string(source.status().message());
+      if (!stale.empty()) repeated.doubts.insert(OneLine(file) + " is stale. " + stale);
+    }
   }
-  return commands;
 }
 
 std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
@@ -247,7 +251,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
 
   // Stored runs have the hunt's defect, so they say nothing about another.
   if (repeated->runs > 0 && repeated->failing.empty() && options.defect.empty())
-    repeated->stories = RepeatStories(*merged, options, context);
+    RepeatStories(*merged, options, context, *repeated);
 
   int exit_code =
       repeated->failing.empty() && repeated->stories.empty() ? kNothingFound : kViolationFound;

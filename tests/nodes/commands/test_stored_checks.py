@@ -206,6 +206,11 @@ def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     code, said = stampede("rerun", "found", node=node, cwd=home)
     assert code == 1 and "0 of 1 still fail" in said and "story.json" in said, said
 
+    [story] = home.glob("found/groups/*/story.json")
+    story.write_text(story.read_text().replace("Re", "Gone"))
+    code, said = stampede("rerun", "found", node=node, cwd=home)
+    assert code == 4 and "story.json is stale" in said, said
+
 
 def test_a_hunt_from_a_file_that_fails_late_does_not_pass(tmp_path):
     stuck = "--defect=never-catches-up", "--seed=1", "--jobs=1", "--shrink-runs=20"
