@@ -171,9 +171,10 @@ Recipe RecipeOf(CaveatKind kind) {
 // Whether the totals of runs cannot give the caveat, or not in all three commands.
 bool IsNotOfRuns(CaveatKind kind) {
   using enum CaveatKind;
-  return kind < kChecksOff || std::set{kNeedlessDefect,  kOtherVersion, kUnfinishedRun,
-                                       kUnfinishedShard, kNotCovered,   kDamaged}
-                                  .contains(kind);
+  return kind < kChecksOff ||
+         std::set{kNeedlessDefect, kOtherVersion, kUnfinishedRun, kUnfinishedShard,
+                  kNotCovered,     kDamaged,      kStale,         kFailingStart}
+             .contains(kind);
 }
 
 Result HuntInto(const std::string& folder, const std::string& format, const Recipe& recipe) {

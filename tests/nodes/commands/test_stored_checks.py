@@ -5,6 +5,7 @@ import shlex
 import sys
 
 import pytest
+
 from conftest import failures, hunt, python, stampede
 
 NODE = """
