@@ -28,7 +28,9 @@ TEST(Handover, HasAWholeResultWheneverItsWriterIsKilled) {
     const std::string texts[] = {std::string(kSize, 'a'), std::string(kSize, 'b')};
     const pid_t child = fork();
     ASSERT_GE(child, 0);
-    for (std::size_t n = 0; child == 0; ++n) handover.Offer(0, texts[n % 2]);
+    if (child == 0) {
+      for (std::size_t n = 0;; ++n) handover.Offer(0, texts[n % 2]);
+    }
     while (!handover.Best().has_value()) usleep(100);
     kill(child, SIGKILL);
     waitpid(child, nullptr, 0);
