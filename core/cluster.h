@@ -66,6 +66,9 @@ struct StoreFaults {
   bool errors_after = false;
   bool throttling = false;
   bool stale_lists = false;
+  bool short_pages = false;
+  bool empty_pages = false;
+  bool conflicts = false;  // and another write of the request's key is on its way
 };
 
 // The data that a step may read besides its node's state and its input.

@@ -47,34 +47,17 @@
 
 namespace stampede {
 
-// A SharedLog that is a field type. Its text and JSON have its latest entries. Conditions compare
-// all of them.
+// A SharedLog whose forms as a field type are inherited by the classes that derive from it.
 template <class Entry>
 class DiskLog : public SharedLog<Entry> {
  public:
-  using value_type = Entry;
-
-  struct Data {
-    std::uint64_t size = 0;
-    std::uint64_t dropped = 0;
-    std::vector<Entry> latest;
-    STAMPEDE_FIELDS(Data, size, dropped, latest)
-  };
-  Data AsData() const {
-    constexpr std::uint64_t kShown = 16;
-    Data data{this->size(), this->dropped(), {}};
-    const std::uint64_t shown = std::min(kShown, data.size - data.dropped);
-    for (std::uint64_t at = data.size - shown + 1; at <= data.size; ++at)
-      data.latest.push_back(this->At(at));
-    return data;
-  }
-  // A scenario gives it as a list.
+  using Data = typename SharedLog<Entry>::AbridgedLog;
+  Data AsData() const { return this->Abridged(); }
   using ReadFrom = std::vector<Entry>;
   void Assign(const ReadFrom& entries) {
     *this = {};
     for (const Entry& entry : entries) this->Append(entry);
   }
-  std::string ToString() const { return Show(AsData()).substr(Data::kTypeName.size()); }
 };
 
 namespace internal {

@@ -20,7 +20,8 @@
 // - std::vector, std::deque, absl::InlinedVector, and other sequences with push_back
 // - std::map, std::set, absl::btree_map, absl::btree_set; not unordered_map, flat_hash_map, ...,
 //   whose order differs from process to process
-// - SharedMap (shared_map.h) and DiskLog (disk.h), which are copied and hashed in constant time
+// - SharedMap (shared_map.h), SharedLog (log/shared_log.h) and DiskLog (disk.h), which are copied
+//   and hashed in constant time
 // - a class with operator== and the members AddTo and ToString: a value with a digest of its own
 // These types can be nested in any way.
 //

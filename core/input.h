@@ -22,7 +22,9 @@ template <class P>
 struct Boot {
   DurableOf<P> disk;
   std::uint32_t incarnation = 0;
+  mutable std::uint32_t started_calls = 0;  // only for Calls::Start, which numbers its objects
   STAMPEDE_FIELDS(Boot, disk, incarnation)
+  STAMPEDE_LEFT_OUT(started_calls)
 };
 
 template <class P>

@@ -199,6 +199,8 @@ const (
 	TermsRestartWithEpochs Guarantee = "terms-restart-with-epochs"
 	LoneRequests           Guarantee = "lone-requests"
 	EveryNodeResponds      Guarantee = "every-node-responds"
+	ConvergesWhenIdle      Guarantee = "converges-when-idle"
+	CommitsConverge        Guarantee = "commits-converge"
 )
 
 // A Promise says who must make progress while faults last.

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/kinds.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/progress.h"
 #include "stampede/invariants/durable_max.h"
 #include "stampede/invariants/invariant.h"
@@ -22,6 +24,10 @@ namespace stampede {
 // does either; without, a proposer may give up its ballot. The restarts of replicas that may be
 // wiped are left out. A protocol whose sync tokens grow may instead say when this holds, with
 // static bool KeepsTerm(const Cluster<P>&); its messages to clients then count too.
+//
+// A step may send in one term, and then enter the next. A message counts for the term in which it
+// was sent. An adapter tells that with TermWhenSent(replica, index of the message), and a message
+// of pure steps with a field `term` or `view`. Otherwise the term at the end of the step counts.
 //
 // A message sent with SendNow does not promise an epoch that is still being written. A Raft leader
 // may know that the others' disks have committed a group change before its own disk holds it.
@@ -49,6 +55,7 @@ class DurableTerm {
       on_ = true;
     }
     named_.assign(cluster.replicas, {});
+    assumed_.assign(cluster.replicas, {});
     votes_.clear();
     cleared_.clear();
     led_.clear();
@@ -87,11 +94,7 @@ class DurableTerm {
       named.Pass(item);
       if (item.kind != EffectKind::kSend) continue;
       if (!kDeclares && (item.to.is_client() || item.to == seen.node)) continue;
-      if (item.at_once) {
-        named.Raise({std::min(now.first, named.left().first), now.second}, true);
-      } else if (named.latest() < now) {
-        named.Raise(now);
-      }
+      if (item.at_once || named.latest() < now) NoteMessage(seen, item, named);
     }
     return votes_.empty() ? std::nullopt : CheckVote(seen);
   }
@@ -121,6 +124,65 @@ class DurableTerm {
     if (summary.leading) led_.insert({summary.term, id});
   }
 
+  using Item = typename Effects<P>::Item;
+
+  // The term that the message has in a field.
+  static std::optional<std::uint64_t> TermIn(const typename P::Message& message) {
+    const auto number = []<class T>([[maybe_unused]] const T& field) {
+      std::optional<std::uint64_t> value;
+      if constexpr (std::is_integral_v<T>) value = static_cast<std::uint64_t>(field);
+      if constexpr (kIsNumber<T>) value = static_cast<std::uint64_t>(field.value());
+      return value;
+    };
+    const auto term_in = [&]([[maybe_unused]] const auto& one) -> std::optional<std::uint64_t> {
+      if constexpr (requires { one.term; }) {
+        return number(one.term);
+      } else if constexpr (requires { one.view; }) {
+        return number(one.view);
+      } else {
+        return std::nullopt;
+      }
+    };
+    return internal::Visit(term_in, message);
+  }
+
+  // Never more than the term at the end of the step. Null if it is not known.
+  std::optional<Term> TermWhenSent(const Observation<P>& seen, const Item& item) const {
+    const Term now = TermOf(seen);
+    if constexpr (requires { P::TermWhenSent(seen.replica(), item.index); }) {
+      const std::optional<Term> told = P::TermWhenSent(seen.replica(), item.index);
+      if (!told.has_value()) return std::nullopt;
+      return std::min(now, TermOf(ReplicaSummary{.epoch = told->first, .term = told->second}));
+    } else {
+      const Term before = TermOf(seen.before);
+      if (now <= before || std::holds_alternative<Boot<P>>(seen.input.event)) return now;
+      const std::optional<std::uint64_t> term = TermIn(seen.effects.message(item));
+      // Any other number is not the sender's term, but that of an entry, or the round of a ballot.
+      if ((term != before.second && term != now.second) || before.first != now.first)
+        return std::nullopt;
+      return Term(now.first, term.value_or(0));
+    }
+  }
+
+  void NoteMessage(const Observation<P>& seen, const Item& item, Named& named) {
+    const bool is_new = named.latest() < TermOf(seen);
+    const std::optional<Term> known = is_new ? TermWhenSent(seen, item) : TermOf(seen);
+    const Term term = known.value_or(TermOf(seen));
+    if (!known.has_value() && TermOf(seen.before) < term) assumed_[seen.node.index()] = term;
+    if (item.at_once) {
+      named.Raise({std::min(term.first, named.left().first), term.second}, true);
+    } else if (named.latest() < term) {
+      named.Raise(term);
+    }
+  }
+
+  std::vector<std::string> DoubtsAbout(NodeId node, const Term& sent) const {
+    if (assumed_[node.index()] != sent) return {};
+    return {node.ToString() + " entered " + Show(sent) +
+                " in the step of that message, and its status was read only after the step.",
+            "If the message is of the earlier term, see docs/node-reports.md#terms-and-votes."};
+  }
+
   [[gnu::cold]] std::optional<Violation> CheckLowerTerm(const Observation<P>& seen, Named& named) {
     const Term now = TermOf(seen);
     const Term sent = named.latest();
@@ -129,7 +191,7 @@ class DurableTerm {
       return Violated(
           kInfo, seen,
           seen.node.ToString() + " goes back to " + Show(now) + " after it had sent " + Show(sent),
-          {}, {"falling-term", {seen.node}});
+          DoubtsAbout(seen.node, sent), {"falling-term", {seen.node}});
     }
     if (!kDeclares && BudgetAt<P>(seen.cluster, seen.node).wipes) {
       named = {};
@@ -142,7 +204,7 @@ class DurableTerm {
     return Violated(kInfo, seen,
                     seen.node.ToString() + " starts again in " + Show(now) +
                         " after it had named " + Show(sent),
-                    {}, {"lower-term", {seen.node}});
+                    DoubtsAbout(seen.node, sent), {"lower-term", {seen.node}});
   }
 
   [[gnu::noinline]] std::optional<Violation> CheckVote(const Observation<P>& seen) {
@@ -171,12 +233,14 @@ class DurableTerm {
                       {}, {vote.has_value() ? "changed-vote" : "forgotten-vote", {seen.node}});
     }
     // The summary is that of the step's end, and an earlier message may precede the vote.
-    const typename Effects<P>::Item* last = nullptr;
+    const Item* last = nullptr;
     for (const auto& item : seen.effects.items()) {
       if (item.kind == EffectKind::kSend && !item.to.is_client() && item.to != seen.node &&
           (vote == item.to || vote == seen.node))
         last = &item;
     }
+    if (last != nullptr && TermWhenSent(seen, *last).value_or(TermOf(seen)) < TermOf(seen))
+      last = nullptr;
     for (const auto& item : seen.effects.items()) {
       votes.Pass(item);
       if (&item == last && !seen.crashed && !names_leader)
@@ -193,10 +257,10 @@ class DurableTerm {
       return seen.summary();
     }
   }
-  Term TermOf(const Observation<P>& seen) const {
-    return {Declares(Guarantee::kTermsSpanEpochs) ? 0 : SummaryOf(seen).epoch,
-            SummaryOf(seen).term};
+  Term TermOf(const ReplicaSummary& summary) const {
+    return {Declares(Guarantee::kTermsSpanEpochs) ? 0 : summary.epoch, summary.term};
   }
+  Term TermOf(const Observation<P>& seen) const { return TermOf(SummaryOf(seen)); }
 
   static std::string Show(const Term& term) {
     return "term " + std::to_string(term.second) +
@@ -207,14 +271,15 @@ class DurableTerm {
   bool on_ = false;
   bool checks_steps_ = true;
   bool has_epochs_ = false;
-  std::vector<Named> named_;                  // by replica
-  std::vector<Votes> votes_;                  // likewise; empty until a replica reports a vote
+  std::vector<Named> named_;   // by replica
+  std::vector<Term> assumed_;  // likewise: the latest term that only the end of a step has shown
+  std::vector<Votes> votes_;   // likewise; empty until a replica reports a vote
   std::vector<std::optional<Term>> cleared_;  // likewise: where it last dropped a vote in a step
   std::set<std::pair<std::uint64_t, NodeId>> led_;  // terms and their leaders, since that report
 
  public:
   STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, named_, votes_, cleared_, led_)
-  STAMPEDE_LEFT_OUT(guarantees_, has_epochs_)
+  STAMPEDE_LEFT_OUT(guarantees_, has_epochs_, assumed_)
 };
 
 }  // namespace stampede

@@ -37,6 +37,13 @@ struct ObservableStateOf<P> {
   using Type = typename P::ObservableState;
 };
 
+namespace internal {
+template <class I>
+concept HasInvariantInfo = requires {
+  I::kInfo;
+};
+}  // namespace internal
+
 // Checks the invariants `Is` of protocol P in the order given, and then liveness. Those of P's
 // parts come before them. If one step violates several invariants, the first is reported.
 template <class P, class... Is>
@@ -98,6 +105,11 @@ class InvariantSet {
   // For the post-recovery check (sim/post_recovery/post_recovery_check.h).
   bool Demands(std::string_view name) const { return liveness_.Demands(InvariantInfo{name, ""}); }
   Agreement AgreementIn(const Observation<P>& seen) { return liveness_.AgreementIn(seen); }
+  // For the idle check (sim/post_recovery/idle_check.h).
+  bool ComparesReplicas() const { return liveness_.ComparesReplicas(); }
+  bool HaveConvergedWhileIdle(const Observation<P>& seen, bool is_busy) {
+    return liveness_.HaveConvergedWhileIdle(seen, is_busy);
+  }
 
   // The names of the disabled invariants and assertions.
   std::vector<std::string> disabled() const {
@@ -565,6 +577,16 @@ class InvariantSet {
   Liveness<P> liveness_;
   Timeliness<P> timeliness_;
   std::optional<Violation> violation_;
+};
+
+// Gives one error for a type that is not an invariant, instead of one for each use of it.
+template <class P, class... Is>
+requires(!(internal::HasInvariantInfo<Is> && ...)) class InvariantSet<P, Is...>
+    : public InvariantSet<P> {
+  static_assert(
+      (internal::HasInvariantInfo<Is> && ...),
+      "each invariant needs a public `static constexpr InvariantInfo kInfo`. If yours has "
+      "one, a type of the namespace stampede hides its name: qualify it, as in ::Name");
 };
 
 }  // namespace stampede

@@ -98,6 +98,11 @@ class Liveness {
     if (compares_committed_ && Demands(kConvergence) &&
         (has_seen_recovering_ || FinishesRecovery()))
       use.Applies(Guarantee::kFinishesRecovery, guarantees_);
+    if (!settled_ || halted_ || excuses_ || !Demands(kConvergence) || !compares_committed_) return;
+    // Without states to compare, `committed` must converge anyway.
+    if (has_states_ || guarantees_.Has(Guarantee::kCommitsConverge))
+      use.Applies(Guarantee::kCommitsConverge, guarantees_);
+    use.has_unequal_commits = catch_up_.has_excused();
   }
 
   void Start(const LivenessDemand& demand) {
@@ -106,7 +111,7 @@ class Liveness {
     guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
     healed_at_.reset();
     catch_up_ = {};
-    compares_committed_ = has_seen_recovering_ = false;
+    compares_committed_ = has_seen_recovering_ = has_states_ = false;
     settled_ = false;
     halted_ = false;
     at_rest_ = false;
@@ -181,6 +186,24 @@ class Liveness {
     return agreement;
   }
 
+  // Whether `convergence` is on, and the replicas show anything to compare.
+  bool ComparesReplicas() const {
+    if constexpr (kDeclaresAtRunTime) return Demands(kConvergence) && P::DeclaresConvergence();
+    return Demands(kConvergence) && (kComparesStates || kConverges<P>);
+  }
+  // Like `convergence`, but before healing. REQUIRES: no link is cut, and no client will invoke.
+  bool HaveConvergedWhileIdle(const Observation<P>& seen, bool is_busy) {
+    if (is_busy) {
+      catch_up_.Restart();
+      return false;
+    }
+    ChooseComparisons(seen);
+    core_ = NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up) & seen.up;
+    catch_up_.Relax();
+    Compare(seen);
+    return HasConverged(seen);
+  }
+
   // Whether the run can end: all demands are met, or the group has halted.
   bool settled() const { return settled_; }
   // Whether the group has stopped with good reason: more replicas are down, cut off or without
@@ -206,6 +229,7 @@ class Liveness {
   || requires { requires P::kPartsConverge; };
   static constexpr bool kHasStability = kHasSummary<P> && !kRotatesLeaders<P>;
   static constexpr bool kComparesStates = kHasLog<P> || kHasDigest;
+  static constexpr bool kDeclaresAtRunTime = requires { P::DeclaresConvergence(); };  // external
   static constexpr bool kHasDuties =
       requires(const Context<P>& context, const typename P::Replica& replica) {
     P::Pending(context, replica);
@@ -226,13 +250,8 @@ class Liveness {
                kHasSummary<P> && Demands(kStability);
     // Replicas without a log may rely on the clients' last operations to make up for what was lost.
     excuses_ = !kHasLog<P> && seen.connectivity->loses();
-    // A liar can leave an honest replica alone in a later view, or with an entry that never
-    // commits.
-    compares_states_ = kComparesStates && !kRotatesLeaders<P> &&
-                       !(kHasLog<P> && BudgetOf<P>(seen.cluster).byzantine > 0);
-    compares_committed_ = kConverges<P> || (kComparesStates && !compares_states_);
-    if constexpr (requires { P::DeclaresConvergence(); })  // external nodes do so at run time
-      compares_committed_ = P::DeclaresConvergence();
+    ChooseComparisons(seen);
+    catch_up_ = {};
     changes_ = 0;
     calm_ = watched_ ? TimeoutOf<P>(seen.cluster) : Duration();
     highest_ = {};
@@ -249,6 +268,15 @@ class Liveness {
     FindReplicas(seen);
   }
 
+  void ChooseComparisons(const Observation<P>& seen) {
+    // A liar can leave an honest replica alone in a later view, or with an entry that never
+    // commits.
+    compares_states_ = kComparesStates && !kRotatesLeaders<P> &&
+                       !(kHasLog<P> && BudgetOf<P>(seen.cluster).byzantine > 0);
+    compares_committed_ = kConverges<P> || (kComparesStates && !compares_states_);
+    if constexpr (kDeclaresAtRunTime) compares_committed_ = P::DeclaresConvergence();
+  }
+
   bool FinishesRecovery() const { return guarantees_.Has(Guarantee::kFinishesRecovery); }
 
   // A run that heals at once is at rest before its nodes have started, which are its first steps.
@@ -259,15 +287,30 @@ class Liveness {
   bool IsAtRest(const Observation<P>& seen) {
     if (!seen.clients_done) catch_up_.Restart();
     if (excuses_ || !seen.clients_done) return seen.clients_done;
-    if (compares_committed_)
-      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_, FinishesRecovery());
+    Compare(seen);
+    return HasConverged(seen) && !FindDuty(seen).has_value();
+  }
+  void Compare(const Observation<P>& seen) {
+    // In C++, kConverges is about `committed`. An external node may mean only its data: a primary
+    // counts reads as commits, and tells its backups only of writes.
+    if constexpr (kDeclaresAtRunTime) {
+      has_states_ = std::all_of(core_.begin(), core_.end(), [&](NodeId id) {
+        return P::ReportedDigest(seen.replica(id)).has_value();
+      });
+    }
+    const bool states_suffice = has_states_ && catch_up_.is_relaxed() &&
+                                !guarantees_.Has(Guarantee::kCommitsConverge) &&
+                                Converged(seen, core_);
+    if (compares_committed_) {
+      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_,
+                       {.recovery = FinishesRecovery(), .commits = !states_suffice});
+    }
     if constexpr (kHasDigest && !kHasLog<P> && !kHasParts<P>) {
       if (catch_up_.is_relaxed()) {
         catch_up_.CompareStates(seen.cluster.layout(), seen.summaries, core_,
                                 [&](NodeId id) { return P::StateDigest(seen.replica(id)); });
       }
     }
-    return HasConverged(seen) && !FindDuty(seen).has_value();
   }
   bool HasConverged(const Observation<P>& seen) const {
     return catch_up_.is_done() &&
@@ -484,6 +527,7 @@ class Liveness {
   bool compares_states_ = false;
   bool compares_committed_ = false;
   bool has_seen_recovering_ = false;
+  bool has_states_ = false;  // all external nodes in core_ report their data
   internal::CatchUp catch_up_;
 
   bool watched_ = false;

@@ -3,10 +3,13 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/message_text.h"
+#include "stampede/replay/driver/step_text.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::internal {
 namespace {
@@ -21,6 +24,14 @@ std::string StringAt(const Json& object, const char* key) {
 std::string InputTypeOf(const Json& step) {
   const std::string name = StringAt(step, "name");
   return name.find(' ') == std::string::npos ? "invoke" : name.substr(0, name.find('#'));
+}
+
+// A message with a description has this key. It shows a change that the description omits, and says
+// nothing if one of its fields has changed, which may be ignored.
+constexpr const char* kBytesDigest = "bytes_digest";
+Json WithoutDigest(Json message) {
+  message.erase(kBytesDigest);
+  return message;
 }
 
 std::string ShortJson(const Json& value) {
@@ -57,7 +68,79 @@ std::string WithoutNumericKeys(const std::string& name) {
   return absl::StrJoin(parts, ".");
 }
 
+// Undoes hosted::Bytes::AsData(). A C program may send the end of its string too.
+std::string BytesOf(const std::string& text) {
+  std::string bytes;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const auto is_hex = [&](std::size_t at) {
+      return at < text.size() && absl::ascii_isxdigit(static_cast<unsigned char>(text[at]));
+    };
+    if (text.compare(i, 2, "\\\\") == 0) {  // an escape of JSON
+      bytes += text.substr(i++, 2);
+    } else if (text.compare(i, 2, "\\x") == 0 && is_hex(i + 2) && is_hex(i + 3)) {
+      bytes += absl::HexStringToBytes(text.substr(i + 2, 2));
+      i += 3;
+    } else {
+      bytes += text[i];
+    }
+  }
+  if (bytes.ends_with('\0')) bytes.pop_back();
+  return bytes;
+}
+
+// A parser rounds an id of 128 bits, and takes 1.0 for 1. So all numbers but small integers become
+// a list that holds their text, which adds nothing to the name of the field.
+std::string WithExactNumbers(const std::string& json) {
+  constexpr std::size_t kExactDigits = 18;
+  std::string exact;
+  for (std::size_t i = 0, end = 0; i < json.size(); i = end) {
+    end = i + 1;
+    const bool is_number =
+        json[i] == '-' || absl::ascii_isdigit(static_cast<unsigned char>(json[i]));
+    if (is_number) end = std::min(json.find_first_not_of("0123456789+-.eE", i), json.size());
+    while (json[i] == '"' && end < json.size() && json[end++] != '"')
+      end += json[end - 1] == '\\' ? 1U : 0U;
+    const std::string token = json.substr(i, end - i);
+    const bool is_inexact =
+        is_number && (token.size() > kExactDigits || token.find_first_of(".eE") != token.npos);
+    exact += is_inexact ? "[\"" + token + "\"]" : token;
+  }
+  return exact;
+}
+
+// `name` is the key of `value`.
+void Decode(const std::string& name, const std::vector<std::string>& ignored, Json& value) {
+  if (value.is_string()) {
+    const auto& text = value.get_ref<const std::string&>();
+    if (!text.starts_with('{')) return;
+    auto object = ParseJson(WithExactNumbers(BytesOf(text))).value_or(Json());
+    if (object.is_object()) value = std::move(object);
+  } else if (value.is_structured()) {
+    const bool wraps_bytes = value.size() == 1 && !StringAt(value, "bytes").empty();
+    const auto names_bytes = [&](const std::string& part) {
+      return part == "bytes" || part == name + ".bytes";
+    };
+    if (wraps_bytes && std::ranges::any_of(ignored, names_bytes)) return;
+    for (const auto& part : value.items()) Decode(part.key(), ignored, part.value());
+    if (wraps_bytes && value.front().is_object()) value = Json(value.front());
+  }
+}
+
 }  // namespace
+
+std::string LineToCompare(const StepView& step) {
+  const auto& text = dynamic_cast<const StepText&>(*step.text);
+  Json shown = Json::array();
+  for (std::size_t i = 0; i < step.effects.size(); ++i)
+    shown.push_back(step.effects[i].kind == EffectKind::kSend ? Clipped(text.Answer(i), 400) : "");
+  std::string line = step.TraceLine();
+  return line.insert(line.size() - 1, ",\"shown\":" + JsonLine(shown));
+}
+
+void DecodeEffects(Json& step, const std::vector<std::string>& ignored) {
+  if (const auto effects = step.find("effects"); effects != step.end())
+    Decode("", ignored, *effects);
+}
 
 struct StepComparer::Effect {
   std::string verb;     // "send", "set-timer", ...
@@ -65,6 +148,7 @@ struct StepComparer::Effect {
   std::string to;
   const Json* whole = nullptr;
   const Json* content = nullptr;  // what has the fields
+  std::string shown = {};         // see LineToCompare(); an earlier release does not give it
 
   const std::string& name() const { return subject.empty() ? verb : subject; }
   bool IsLike(const Effect& other) const {
@@ -82,9 +166,11 @@ struct StepComparer::Effect {
   std::string Line(const char* mark) const {
     Json rest = *content;
     if (content == whole && !subject.empty()) rest.erase(verb);
-    const bool has_rest = !rest.is_null() && rest != Json::object();
+    std::string fields = rest.is_null() ? "" : report::PlainValue(JsonLine(rest));
+    if (!shown.empty())
+      fields = report::PlainJson(shown.substr(shown.starts_with(subject) ? subject.size() : 0));
     return absl::StrCat(mark, verb, subject.empty() ? "" : " ", subject, to.empty() ? "" : " to ",
-                        to, has_rest ? " " + ShortJson(rest) : "");
+                        to, fields.empty() || fields == "{}" ? "" : " " + Clipped(fields, 80));
   }
 };
 
@@ -120,7 +206,9 @@ std::vector<StepComparer::Effect> StepComparer::EffectsOf(const Json& step) {
   std::vector<Effect> effects;
   const auto list = step.find("effects");
   if (list == step.end() || !list->is_array()) return effects;
-  for (const Json& json : *list) {
+  const auto shown = step.find("shown");
+  for (std::size_t i = 0; i < list->size(); ++i) {
+    const Json& json = (*list)[i];
     if (!json.is_object() || json.empty()) continue;
     Effect effect{json.begin().key(), "", StringAt(json, "to"), &json, &json.front()};
     if (effect.verb == "send" && effect.content->is_object() && effect.content->size() == 1) {
@@ -131,6 +219,8 @@ std::vector<StepComparer::Effect> StepComparer::EffectsOf(const Json& step) {
         effect.subject = effect.content->get<std::string>();
       effect.content = &json;
     }
+    if (shown != step.end() && shown->is_array() && i < shown->size() && (*shown)[i].is_string())
+      effect.shown = (*shown)[i].get<std::string>();
     if (!IsIgnored(effect.name())) effects.push_back(std::move(effect));
   }
   return effects;
@@ -185,6 +275,7 @@ void StepComparer::CompareValues(const std::string& name, const Json& before, co
                                before.begin().key() != after.begin().key();
   if (are_objects && !are_other_types) {
     for (const auto& [key, value] : before.items()) {
+      if (key == kBytesDigest && WithoutDigest(before) != WithoutDigest(after)) continue;
       const auto other = after.find(key);
       other == after.end() ? CompareLoneKey(kBefore, name, key, value, after, fields)
                            : CompareValues(name + "." + key, value, *other, fields);

@@ -12,8 +12,10 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
+#include "stampede/core/groups/layout.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/run_difference.h"
+#include "stampede/sim/run_control.h"
 
 namespace stampede::internal {
 
@@ -30,8 +32,17 @@ struct BehaviorDifference {
   // Both versions of the step, one effect in a line. A line begins with "- " if only the earlier
   // build has it, with "+ " if only the later one, and otherwise with two spaces.
   std::vector<std::string> effects = {};
+  ClusterLayout layout = {};  // names the nodes in the others, when they are printed
   STAMPEDE_FIELDS(BehaviorDifference, step, node, input, role, input_type, what, fields, effects)
+  STAMPEDE_LEFT_OUT(layout)
 };
+
+// The step's line of a trace, with the text of its messages as a timeline shows them.
+std::string LineToCompare(const StepView& step);
+
+// Replaces each text in the step's effects that is a JSON object with that object, so that the
+// messages and records of a library are compared by their fields. Bytes that `ignored` names stay.
+void DecodeEffects(Json& step, const std::vector<std::string>& ignored = {});
 
 // A difference at `step`, which is a step of a trace.
 BehaviorDifference DifferenceAt(const Json& step, std::string what);

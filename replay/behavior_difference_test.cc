@@ -12,8 +12,10 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 Json StepWithEffects(const std::string& effects) {
-  return *ParseJson(R"({"step": 7, "node": "r1", "name": "Ask#1 r0->r1", "effects": [)" + effects +
-                    "]}");
+  Json step = *ParseJson(R"({"step": 7, "node": "r1", "name": "Ask#1 r0->r1", "effects": [)" +
+                         effects + "]}");
+  DecodeEffects(step);
+  return step;
 }
 
 // What differs between two runs of one step each.
@@ -42,6 +44,35 @@ TEST(StepComparer, NamesWhatDiffers) {
             "sends `Vote` with another `Vote.log.size`");
   EXPECT_EQ(what(sync + R"({"send": {"Vote": {"term": 1, "log": [1]}}, "to": "r2"})"),
             "sends `Vote` to another node");
+}
+
+TEST(StepComparer, ComparesBytesThatAreJsonByField) {
+  const auto vote = [](const std::string& bytes) {
+    return JsonLine({{"send", {{"Vote", {{"bytes", bytes}}}}}, {"to", "r0"}});
+  };
+  const std::string first = vote(R"({"term":1,\x0a"by":"\xc3\xa9"}\x00)");
+  const std::string second = vote(R"({"term":2,"by":"é"})");
+  EXPECT_EQ(WhatDiffers(StepComparer(), first, second), "sends `Vote` with another `Vote.term`");
+  EXPECT_EQ(WhatDiffers(StepComparer({"Vote.term"}), first, second), "nothing");
+  EXPECT_EQ(WhatDiffers(StepComparer(), first, vote(R"({"term":1,"by":"é","new":1})")), "nothing");
+  EXPECT_EQ(WhatDiffers(StepComparer(), vote("{1"), vote("{2")),
+            "sends `Vote` with another `Vote.bytes`");
+  for (const auto& [one, other] :
+       {std::pair("18446744073709551617", "18446744073709551618"),
+        std::pair("18446744073709551615", "-1"), std::pair("1", "1.0"),
+        std::pair("0.5", R"("0.5")"), std::pair("0.1", "0.10000000000000001")}) {
+    const auto with = [&](const std::string& id) { return vote(R"({"id":)" + id + "}"); };
+    EXPECT_NE(WhatDiffers(StepComparer(), with(one), with(other)), "nothing") << one;
+    EXPECT_EQ(WhatDiffers(StepComparer(), with(one), with(one)), "nothing") << one;
+  }
+  EXPECT_EQ(WhatDiffers(StepComparer(), vote(R"({"at":"C:\\x41 \"1.5"})"),
+                        vote(R"({"at":"C:\\x41 \"1.5","new":1})")),
+            "nothing");
+  EXPECT_EQ(WhatDiffers(StepComparer({"number"}), vote(R"({"t":1.5})"), vote(R"({"t":2.5})")),
+            "sends `Vote` with another `Vote.t`");
+  Json step = {{"effects", Json::array({*ParseJson(first)})}};
+  DecodeEffects(step, {"Vote.bytes"});
+  EXPECT_TRUE(step["effects"][0]["send"]["Vote"]["bytes"].is_string());
 }
 
 TEST(StepComparer, IgnoresWholePartsOfNames) {

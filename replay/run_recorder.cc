@@ -37,7 +37,8 @@ RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
     trace_->Begin(spec, of_protocol);
   }
   if (outputs.scenario != nullptr) {
-    scenario_.emplace(spec, protocol.name(), protocol.usual_config(), protocol.network());
+    scenario_.emplace(spec, protocol.name(), protocol.usual_config(), protocol.network(),
+                      HasObjectStore(protocol.vocabulary().roles));
     bounds_on_leaders_ = BoundsOnLeadersOf(protocol);
   }
   if (outputs.observer != nullptr) outputs.observer->OnBegin(protocol, spec);

@@ -21,8 +21,12 @@ std::optional<Duration> SpanOfCrash(Duration down) {
 }  // namespace
 
 ScenarioRecorder::ScenarioRecorder(const RunSpec& spec, std::string_view protocol,
-                                   std::string usual_config, Network network)
-    : spec_(spec), protocol_(protocol), usual_config_(std::move(usual_config)), network_(network) {}
+                                   std::string usual_config, Network network, bool has_object_store)
+    : spec_(spec),
+      protocol_(protocol),
+      usual_config_(std::move(usual_config)),
+      network_(network),
+      has_object_store_(has_object_store) {}
 
 void ScenarioRecorder::OnStep(const StepView& step) {
   now_ = step.at;
@@ -262,6 +266,8 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   if (settings.network.ordered || network_ == Network::kOrdered) {
     scenario.ordered = settings.network.ordered;
   }
+  if (settings.network.ordered && has_object_store_)
+    scenario.connection_per_call = settings.network.connection_per_call;
   scenario.entropy_salt = settings.entropy_salt;
   scenario.clock_offset_max = settings.clock_offset_max;
   scenario.disk_latency = settings.disk_latency;

@@ -23,7 +23,7 @@ class ScenarioRecorder final : public RunObserver {
   // `protocol` is the protocol's name, `usual_config` its default configuration as JSON, and
   // `network` the kind of network that it assumes.
   ScenarioRecorder(const RunSpec& spec, std::string_view protocol, std::string usual_config,
-                   Network network);
+                   Network network, bool has_object_store = false);
 
   void OnStep(const StepView& step) override;
   void OnSent(const MessageName& name, const MessageFault& fault, Time) override;
@@ -90,6 +90,7 @@ class ScenarioRecorder final : public RunObserver {
   const std::string protocol_;
   const std::string usual_config_;
   const Network network_;
+  const bool has_object_store_;
   Time now_;
   std::uint64_t last_input_ = 0;
   Time heal_command_at_;

@@ -1,133 +1,48 @@
 #include "stampede/replay/story_writer.h"
 
-#include <cstdio>
-#include <utility>
-#include <vector>
-
+#include "absl/strings/str_format.h"
 #include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
-#include "stampede/scenarios/internal/fault_json.h"
-#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
-namespace {
 
-using internal::LineKind;
+StoryWriter::StoryWriter(const Vocabulary& vocabulary, Duration window, const Line& line,
+                         bool with_steps, bool tags_lines)
+    : RunTracker(vocabulary, window), on_step_(with_steps ? line : nullptr) {
+  on_event_ = [line, tags_lines](const Event& event) {
+    const std::string text = absl::StrFormat(
+        "%7s  %12s  %-3s %s", "", event.at.has_value() ? ShowMilliseconds(*event.at) : "",
+        event.node.has_value() ? event.node->ToString() : "", event.text);
+    line(tags_lines ? Tagged(event.kind, text) : text);
+  };
+}
 
-// Formats `{"pause": ["r1", "r2"]}` as `pause r1, r2`.
-std::string ShowFault(const Json& fault) {
-  std::string text;
-  for (const auto& [key, value] : fault.items()) {
-    text += (text.empty() ? "" : " ") + key;
-    std::string separator = " ";
-    const auto add = [&](const Json& word) {
-      text += separator + (word.is_string() ? word.get<std::string>() : JsonLine(word));
-      separator = ", ";
-    };
-    if (value.is_array()) {
-      for (const Json& word : value) add(word);
-    } else {
-      add(value);
-    }
+void StoryWriter::AddStep(const StepView& view, const report::Arrival&) {
+  if (on_step_) on_step_(view.Show());
+}
+
+void StoryWriter::AddIncident(const report::Incident& incident) {
+  using internal::LineKind;
+  using Kind = report::Incident::Kind;
+  const auto timed = [&](LineKind kind) {
+    on_event_({kind, incident.at, incident.node, incident.text});
+  };
+  // The time of these is known only to an observer of the whole run.
+  const auto untimed = [&](LineKind kind) { on_event_({kind, {}, {}, incident.text}); };
+  switch (incident.kind) {
+    case Kind::kCrash: return timed(LineKind::kCrash);
+    case Kind::kFaultsBegin:
+    case Kind::kFaultsEnd:
+    case Kind::kClockJump:
+    case Kind::kUpgrade: return timed(LineKind::kFault);
+    case Kind::kPostRecovery: return timed(LineKind::kOther);
+    case Kind::kHeal: return untimed(LineKind::kHealing);
+    case Kind::kHealWithFaults: return untimed(LineKind::kHealingWithFaults);
+    case Kind::kDrop: return untimed(LineKind::kDroppedMessage);
+    case Kind::kLoss: return untimed(LineKind::kLostMessage);
+    case Kind::kRelease:
+    case Kind::kDeliver:
+    case Kind::kFire: return;  // the step that follows shows it
   }
-  return text;
-}
-
-// Shows faults of one kind together, because a partition consists of many cut links.
-std::string ShowFaults(const std::vector<TimedFault>& faults, const NodeSlots& slots) {
-  std::string text;
-  for (const TimedFault& fault : Unite(faults)) {
-    FaultState alone;
-    alone.Reset(slots);
-    Apply(fault, alone);
-    std::string together;
-    for (const Json& json : FaultsToJson(alone)) {
-      together += (together.empty() ? "" : "; ") + ShowFault(json);
-    }
-    text += (text.empty() ? "" : "; ") + together;
-  }
-  return text;
-}
-
-std::string ShowCrash(DiskLoss loss, Duration down) {
-  std::string text = "crashes" + internal::ShowDiskLoss(loss);
-  if (down == Duration()) return text;
-  return text + (loss == DiskLoss::kUnsynced ? "," : ";") + " restarts after " + ShowDuration(down);
-}
-
-}  // namespace
-
-void StoryWriter::Between(Event event) const {
-  if (on_event_) return on_event_(std::move(event));
-  char head[64];
-  std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", "",
-                event.at.has_value() ? ShowMilliseconds(*event.at).c_str() : "",
-                event.node.has_value() ? event.node->ToString().c_str() : "");
-  line_(tags_lines_ ? Tagged(event.kind, head + event.text) : head + event.text);
-}
-
-void StoryWriter::OnStep(const StepView& step) {
-  if (with_steps_) line_(step.Show());
-  unsynced_.OnStep(step);
-  if (!step.crashed) return;
-  const std::string text = ShowCrash(crash_in_step_.loss, crash_in_step_.down) +
-                           unsynced_.TellCrash(step.node, crash_in_step_.loss);
-  Between({LineKind::kCrash, step.at, step.node, text});
-}
-
-void StoryWriter::OnLost(const MessageName& name, Loss why) {
-  Between({why == Loss::kDropped ? LineKind::kDroppedMessage : LineKind::kLostMessage,
-           {},
-           {},
-           ShowName(name, vocabulary_) + " is lost: " + std::string(EnumName(why))});
-}
-
-void StoryWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
-  NoteFaults(Time() + window_ * static_cast<std::int64_t>(window), faults);
-}
-
-void StoryWriter::OnHeal(const FaultState& lasting) {
-  const std::string rest = ShowFaults(FaultsIn(lasting), lasting.slots());
-  Between({rest.empty() ? LineKind::kHealing : LineKind::kHealingWithFaults,
-           {},
-           {},
-           "all faults end" + (rest.empty() ? "" : " but these permanent ones: " + rest)});
-  faults_.Clear();
-  faults_.Set(Time(), lasting);
-}
-
-void StoryWriter::OnCommand(const Command& command, Time now) {
-  if (const auto* crash = std::get_if<CrashNode>(&command)) {
-    const std::string text =
-        ShowCrash(crash->loss, crash->down) + unsynced_.TellCrash(crash->node, crash->loss);
-    Between({LineKind::kCrash, now, crash->node, text});
-  } else if (const auto* upgrade = std::get_if<UpgradeNode>(&command)) {
-    Between({LineKind::kFault, now, upgrade->node,
-             "will next start in version " + std::to_string(upgrade->version)});
-  } else if (const auto* drop = std::get_if<DropMessage>(&command)) {
-    OnLost(drop->message, Loss::kDropped);
-  } else if (const auto* change = std::get_if<ChangeFaults>(&command)) {
-    // A reader of tags shows the jumps at the steps that they affect.
-    FaultState faults = change->faults;
-    if (tags_lines_ && !StepsAreOpaque(vocabulary_)) faults.ClearJumps();
-    NoteFaults(now, faults);
-  } else if (std::holds_alternative<BeginExam>(command)) {
-    Between({LineKind::kOther,
-             now,
-             {},
-             "the cluster has recovered, and the post-recovery check begins"});
-  }  // other commands show up as the steps that they cause, or as lost messages
-}
-
-void StoryWriter::NoteFaults(Time at, const FaultState& faults) {
-  FaultSpans::Change change = faults_.Set(at, faults);
-  std::vector<TimedFault> over;
-  for (FaultSpans::Span& span : change.ended) over.push_back(std::move(span.fault));
-  change.begun.insert(change.begun.end(), change.instants.begin(), change.instants.end());
-  const std::string ended = ShowFaults(over, faults.slots());
-  const std::string begun = ShowFaults(change.begun, faults.slots());
-  if (!ended.empty()) Between({LineKind::kFault, at, {}, "ends: " + ended});
-  if (!begun.empty()) Between({LineKind::kFault, at, {}, "begins: " + begun});
 }
 
 }  // namespace stampede

@@ -138,11 +138,13 @@ void DiffDecisions(const NamedTrace& a, const NamedTrace& b, std::vector<std::st
 }
 
 // `steps` has both versions of the first of the `changed` steps.
-std::vector<std::string> FirstAction(const std::vector<std::array<Json, 2>>& steps,
+std::vector<std::string> FirstAction(std::vector<std::array<Json, 2>> steps,
                                      const std::vector<StepDifference>& changed) {
   using internal::StepComparer;
   StepComparer comparer;
-  for (const auto& [a, b] : steps) {
+  for (auto& [a, b] : steps) {
+    internal::DecodeEffects(a);
+    internal::DecodeEffects(b);
     comparer.Learn(StepComparer::kBefore, a);
     comparer.Learn(StepComparer::kAfter, b);
   }

@@ -65,7 +65,11 @@ class CommandReader {
       if (json_.contains("to")) invoke.to = Node("to");
       return invoke;
     }
-    if (verb == "invoke-drawn") return InvokeDrawn{Node("client")};
+    if (verb == "invoke-drawn") {
+      InvokeDrawn invoke{Node("client")};
+      if (json_.contains("kind")) Keep(FromJson(json_["kind"], invoke.kind, "/kind"));
+      return invoke;
+    }
     if (verb == "fire") return ReadFire();
     if (verb == "deliver") return DeliverMessage{Message()};
     if (verb == "release") return ReleaseMessage{Message()};
@@ -109,7 +113,9 @@ class CommandReader {
           "set-clock",     "upgrade", "hold-sync",         "automatic"};
       Error("/do: there is no command '" + verb.substr(0, 32) + "'" + Suggestion(verb, kVerbs));
     }
-    return HealAll{};
+    HealAll heal;
+    if (json_.contains("how")) Keep(FromJson(json_["how"], heal.how, "/how"));
+    return heal;
   }
 
   Command ReadFire() {
@@ -243,6 +249,7 @@ class TraceReader {
     if (json.contains("disks")) spec.disks = JsonLine(json["disks"]);
     // The clients of a trace without these keys did not.
     spec.settings.insist = spec.settings.insist_alike = spec.settings.aims = false;
+    spec.settings.network.connection_per_call = !HasObjectStore(vocabulary_.roles);
     Keep(FromJson(json.value("settings", Json()), spec.settings, "/settings"));
     Keep(FromJson(json.value("disable", Json::array()), spec.disabled, "/disable"));
     Keep(ValidateSettings(spec.settings, spec.replicas, spec.clients));

@@ -63,9 +63,15 @@ class CommandWriter {
   Json operator()(const SetClock& command) const {
     return {{"do", "set-clock"}, {"node", ToJson(command.node)}, {"reads", ToJson(command.reads)}};
   }
-  Json operator()(const HealAll&) const { return {{"do", "heal"}}; }
+  Json operator()(const HealAll& command) const {
+    Json json = {{"do", "heal"}};
+    if (command.how != HealAll::How::kNow) json["how"] = ToJson(command.how);
+    return json;
+  }
   Json operator()(const InvokeDrawn& command) const {
-    return {{"do", "invoke-drawn"}, {"client", ToJson(command.client)}};
+    Json json = {{"do", "invoke-drawn"}, {"client", ToJson(command.client)}};
+    if (command.kind != InvokeDrawn::Kind::kAny) json["kind"] = ToJson(command.kind);
+    return json;
   }
   Json operator()(const UpgradeNode& command) const {
     return {{"do", "upgrade"}, {"node", ToJson(command.node)}, {"version", command.version}};
@@ -108,6 +114,8 @@ void TraceWriter::Begin(const RunSpec& spec, const TraceOrigin& origin) {
   if (!spec.disks.empty()) header["disks"] = *ParseJson(spec.disks);
   header["settings"] = ToJson(spec.settings);
   if (spec.settings.byzantine.replicas.empty()) header["settings"].erase("byzantine");
+  if (!HasObjectStore(vocabulary_.roles))
+    header["settings"]["network"].erase("connection_per_call");
   entropy_salt_ = spec.settings.entropy_salt;
   Write(JsonLine(header));
 }
@@ -149,6 +157,7 @@ void TraceWriter::OnLost(const MessageName& name, Loss why) {
 }
 
 void TraceWriter::OnReleased(const MessageName& name, const ReleasePoint& point) {
+  if (idles_) return;
   Json json = {{"release", ShowName(name, vocabulary_)}};
   if (point.role_change) {
     json["after"] = ShowInputName(point.input, vocabulary_);
@@ -161,7 +170,7 @@ void TraceWriter::OnReleased(const MessageName& name, const ReleasePoint& point)
 void TraceWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
   window_ = window;
   Json list = FaultsToJson(faults);
-  if (list.empty()) return;
+  if (list.empty() || idles_) return;
   Write(JsonLine(Json{{"window", ToJson(window)}, {"faults", std::move(list)}}));
 }
 
@@ -170,6 +179,8 @@ void TraceWriter::OnCrashPlanned(const CrashPoint& crash) {
 }
 
 void TraceWriter::OnCommand(const Command& command, Time now) {
+  if (const auto* heal = std::get_if<HealAll>(&command))
+    idles_ = heal->how == HealAll::How::kAfterIdling;
   Json json = internal::Visit(CommandWriter(vocabulary_), command);
   json["at"] = ToJson(now);
   json["after_step"] = ToJson(step_);

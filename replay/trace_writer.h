@@ -53,6 +53,7 @@ class TraceWriter final : public RunObserver {
   const bool states_;
   const bool whole_values_;
   std::uint64_t step_ = 0;
+  bool idles_ = false;  // what the World then does follows from its settings, and is no decision
   std::uint64_t window_ = 0;
   std::uint64_t entropy_salt_ = 0;
   Hasher digest_;  // of all lines

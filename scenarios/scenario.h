@@ -305,7 +305,8 @@ struct Scenario {
   Duration latency_min = Microseconds(300);
   Duration latency_max = Microseconds(700);
   std::uint64_t network_salt = 0;
-  std::optional<bool> ordered;  // TCP-like links; unset: as the protocol declares
+  std::optional<bool> ordered;              // TCP-like links; unset: as the protocol declares
+  std::optional<bool> connection_per_call;  // as in NetworkOptions; unset: true from version 3 on
   bool manual_timers = false;
   Duration clock_offset_max;
   std::uint64_t entropy_salt = 0;

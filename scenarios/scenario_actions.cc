@@ -98,6 +98,8 @@ bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, 
   responses_until_ = run.now() + Seconds(10);
   const std::uint16_t client = action.client.index();
   const std::uint64_t number = ++asked_[client];
+  last_operations_[client] = action.operation;
+  if (run.healed()) invoked_after_healing_.emplace(client, number);
   if (action.answers.has_value() && !tolerant_) unanswered_[{client, number}] = index;
   return true;
 }
@@ -119,9 +121,11 @@ bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunContr
   if (!run.IsUp(action.node)) {
     why_ = action.node.ToString() + " is down";
   } else if (values.empty() && vocabulary_.IsCommand(action.timer)) {
-    why_ =
-        "the cluster file does not allow it to start on that node now, or a command that it must "
-        "wait for is still running";
+    why_ = !StepsAreOpaque(vocabulary_)
+               ? action.node.ToString() + " is paused or a client, or the target does not exist"
+               : "the cluster file does not allow it to start on that "
+                 "node now, or a command that it must "
+                 "wait for is still running";
   } else if (values.empty()) {
     why_ = "that timer is not set; " + internal::DescribeReplicas(run, vocabulary_);
   } else if (action.value.empty() || std::ranges::count(values, action.value) > 0) {

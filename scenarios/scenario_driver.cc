@@ -88,7 +88,8 @@ ExamOptions ExamOf(const scenario::Scenario& scenario) {
 RunSettings SettingsOf(const scenario::Scenario& scenario) {
   RunSettings settings;
   settings.network = {scenario.latency_min, scenario.latency_max, scenario.network_salt,
-                      scenario.ordered.value_or(false)};
+                      scenario.ordered.value_or(false),
+                      scenario.connection_per_call.value_or(scenario.version >= 3)};
   if (scenario.workload.has_value()) {
     settings.workload.think_min = scenario.workload->think_min;
     settings.workload.think_max = scenario.workload->think_max;
@@ -118,7 +119,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.sabotage = scenario.saboteur;
   settings.exam = ExamOf(scenario);
   settings.insist = !LooksAfterHealing(scenario);
-  settings.insists_on_last = settings.insist && ChecksEnding(scenario);
+  settings.insists_on_last = ChecksEnding(scenario);
   settings.assumes_led_majority = scenario.assumes_led_majority;
   if (scenario.guarantees.has_value()) settings.guarantees = internal::AsSet(*scenario.guarantees);
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
@@ -165,13 +166,13 @@ bool ScenarioDriver::Perform(std::size_t index, RunControl& run) {
       Cast(index, run) &&
       internal::Visit([&](const auto& what) { return Perform(what, index, run); }, ActionOf(index));
   did ? effects_.OnPerformed(index, ActionOf(index), run) : effects_.OnSkipped(index, why_);
-  if (did) NoteRecovery(index);
   return did;
 }
 
 // The run advances only inside this function, so the listener gets all of its hits.
 DriverAct ScenarioDriver::Next(RunControl& run) {
   if (is_ending_) return ContinueEnding(run);
+  if (std::exchange(result_.ran_on, false)) result_.open_at_end.clear();
   std::optional<internal::StepEffects::Listening> listening;
   if (effects_.is_on()) listening.emplace(effects_, AdversaryOf(run));
   effects_.OnTime(run.now());
@@ -185,15 +186,15 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   if (!waiting_ &&
       (is_at_end ||
        std::holds_alternative<scenario::Settle>(ActionOf(in_order_[next_in_order_]))) &&
-      (WaitsForTimeline(run) || WaitsForRandomFaults(run) ||
-       (is_at_end && WaitsForResponses(run)))) {
+      (WaitsForTimeline(run) || (is_at_end && WaitsForResponses(run)) ||
+       WaitsForRandomFaults(run))) {
     Wait(run);
     return DriverAct::kActed;
   }
   if (is_at_end) {
     if (!waiting_) FlowAll({}, run);
     if (run.ended()) return DriverAct::kActed;
-    const bool settles = tolerant_ || run.settings().demand_progress || has_exam_;
+    const bool settles = SettlesAtEnd(run);
     if (settles) responses_until_ = Time();
     if (!settles || (IsSettled(!std::exchange(waiting_, true), run) && !BeginsExam(run)))
       return Linger(run);
@@ -282,6 +283,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
     result_.stuck =
         NodeId::Client(first->first.first).ToString() + " got no response before the run ended";
   }
+  if (went_well && ChecksEnding(*scenario_)) RemarkOnAbandonedOperations(run);
   ListSteps(went_well, run);
   if (!scenario_->manual_delivery)
     result_.applied = done_.size() - result_.idle.size() - result_.not_reached.size();
@@ -499,8 +501,6 @@ bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
   }
   deadline_ = Time(Scheduled::kMostTime);
   if (!run.settled()) return false;
-  has_settled_ = true;
-  recovers_from_.reset();
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
     if (!run.IsWaiting(client)) continue;
     const std::string remark =

@@ -167,9 +167,16 @@ class ScenarioDriver final : public RunDriver {
   void NoteDuplicate(RunControl& run);
 
   // After the last step: see scenario_ending.cc.
-  void NoteRecovery(std::size_t index);
+  // Whether the file itself asks for healing after its last step.
+  bool SettlesAtEnd(const RunControl& run) const {
+    return tolerant_ || run.settings().demand_progress || has_exam_;
+  }
   bool WaitsForRandomFaults(const RunControl& run);
   std::string WhatIsOpen(const RunControl& run) const;
+  // Whether the client has given up its last operation, and would not ask again by itself.
+  bool NeedsRetry(std::uint16_t client, const RunControl& run) const;
+  void RetryLastOperations(RunControl& run);
+  void RemarkOnAbandonedOperations(const RunControl& run);
   bool BeginsEnding(RunControl& run);
   DriverAct ContinueEnding(RunControl& run);
 
@@ -243,8 +250,8 @@ class ScenarioDriver final : public RunDriver {
   bool is_automatic_ = false;
   bool has_healed_all_ = false;
   Time latest_step_at_;
-  std::optional<std::size_t> recovers_from_;  // the latest step that no `settle` has followed
-  bool has_settled_ = false;
+  std::map<std::uint16_t, std::string> last_operations_;  // by client, until the ending retries it
+  std::set<std::pair<std::uint16_t, std::uint64_t>> invoked_after_healing_;  // clients and numbers
   bool is_ending_ = false;
   internal::StepEffects effects_;
   std::optional<internal::ByzantineEffects> byzantine_effects_;

@@ -14,15 +14,6 @@ bool IsOneOf(const auto& variant) {
   return (std::holds_alternative<T>(variant) || ...);
 }
 
-// Whether the cluster has something to catch up on after the action.
-bool LeadsToRecovery(const scenario::Action& action) {
-  if (const auto* inject = std::get_if<scenario::Inject>(&action)) return inject->span.has_value();
-  if (const auto* crash = std::get_if<scenario::Crash>(&action)) return crash->span.has_value();
-  if (const auto* on = std::get_if<scenario::OnMessages>(&action)) return on->span.has_value();
-  return IsOneOf<scenario::Heal, scenario::Resume, scenario::EndRule, scenario::Restart,
-                 scenario::Upgrade>(action);
-}
-
 // The liveness checks know what a protocol promises during these. No protocol promises anything
 // about reads that fail forever, say.
 bool IsOutage(const scenario::Action& action) {
@@ -39,10 +30,8 @@ bool ChecksEnding(const scenario::Scenario& scenario) {
                                          scenario.flexible.has_value());
 }
 
-void ScenarioDriver::NoteRecovery(std::size_t index) {
-  if (LeadsToRecovery(ActionOf(index))) recovers_from_ = index;
-}
-
+// `result_.ran_on` lets a violation be excused, so it is set only if nothing but this wait keeps
+// the run going.
 bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
   if (!scenario_->random.has_value() || run.healed() || has_healed_all_ ||
       scenario_->manual_delivery)
@@ -50,26 +39,56 @@ bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
   // A cluster without timers may never take that many steps.
   deadline_ = latest_step_at_ + scenario_->liveness_bound;
   if (run.now() >= deadline_) return false;
-  result_.open_at_end = "the steps of \"random\" were not over";
   const bool waits = ChecksEnding(*scenario_);
-  result_.ran_on |= waits;
+  result_.ran_on = waits && next_in_order_ == in_order_.size() && !SettlesAtEnd(run) &&
+                   run.now() >= conditions_.watched_until();
+  if (result_.ran_on || !waits) result_.open_at_end = "the steps of \"random\" were not over";
   return waits;
 }
 
+// This depends only on the state of the run, so no further step can take a demand away.
 std::string ScenarioDriver::WhatIsOpen(const RunControl& run) const {
-  if (scenario_->manual_delivery && !has_healed_all_) return "";  // the file holds every message
+  if (scenario_->manual_delivery && !has_healed_all_ && !run.healed())
+    return "";  // the file holds every message
+  const bool has_settled = run.healed() && run.settled();
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
-    if (run.HasWork(client) || run.HasGivenUp(client))
+    if (has_settled ? NeedsRetry(client, run) : run.HasWork(client) || run.HasGivenUp(client))
       return NodeId::Client(client).ToString() + " had no response";
   }
-  if (recovers_from_.has_value())
-    return "the cluster had not settled since " + ShowPlaceOfStep(*scenario_, *recovers_from_);
-  return scenario_->random.has_value() ? "the cluster had not settled" : "";
+  return has_settled ? "" : "the cluster had not settled";
+}
+
+// Clients do not insist while a step may still look at the nodes.
+bool ScenarioDriver::NeedsRetry(std::uint16_t client, const RunControl& run) const {
+  return !run.settings().insist && last_operations_.contains(client) && run.HasGivenUp(client) &&
+         !run.HasWork(client);
+}
+
+void ScenarioDriver::RetryLastOperations(RunControl& run) {
+  for (std::uint16_t client = 0; client < scenario_->clients && !run.ended(); ++client) {
+    if (!NeedsRetry(client, run)) continue;
+    run.Do(InvokeOperation{NodeId::Client(client), last_operations_.extract(client).mapped(), {}});
+    while (!run.ended() && run.AdvanceBefore(run.now() + Microseconds(1))) {
+    }
+  }
+}
+
+// A correct system may drop a single request, so this is no verdict.
+void ScenarioDriver::RemarkOnAbandonedOperations(const RunControl& run) {
+  if (run.answered().empty()) return;  // the answers may not have been kept
+  for (const RunControl::Answered& one : run.answered())
+    invoked_after_healing_.erase({one.client, one.number});
+  for (const auto& [client, number] : invoked_after_healing_) {
+    if (number == asked_[client]) continue;
+    result_.remarks.push_back(NodeId::Client(client).ToString() + "#" + std::to_string(number) +
+                              " got no response after healing. Only a client's last operation is "
+                              "retried; to require a response, give its step \"answers\".");
+    return;
+  }
 }
 
 // The file's conditions are over by then. What they would see later is not what they were about.
 bool ScenarioDriver::BeginsEnding(RunControl& run) {
-  if (has_settled_ && !recovers_from_.has_value() && responses_until_ == Time()) return false;
   const std::string open = WhatIsOpen(run);
   if (open.empty()) return false;
   result_.open_at_end = open;
@@ -87,6 +106,8 @@ bool ScenarioDriver::BeginsEnding(RunControl& run) {
 DriverAct ScenarioDriver::ContinueEnding(RunControl& run) {
   AfterStep(run);
   if (!AnswersFit(run)) return DriverAct::kStuck;
+  RetryLastOperations(run);
+  if (run.ended()) return DriverAct::kActed;
   if (IsSettled(/*begins=*/false, run)) return DriverAct::kDone;
   Wait(run);
   return DriverAct::kActed;

@@ -140,6 +140,8 @@ absl::Status ReadNetwork(const Json* json, Scenario& scenario) {
   network.Get("latency_max", scenario.latency_max);
   network.Get("salt", scenario.network_salt);
   if (bool ordered = false; network.Get("ordered", ordered)) scenario.ordered = ordered;
+  if (bool is_on = false; network.Get("connection_per_call", is_on))
+    scenario.connection_per_call = is_on;
   return network.Finish();
 }
 
@@ -250,6 +252,43 @@ class StepListReader {
     if (scenario_.flexible.has_value() &&
         !internal::RemoveUnknownNames(json, vocabulary_, scenario_.flexible->unknown_names))
       return absl::OkStatus();
+    for (const char* key : {"crash", "restart"}) {
+      if (!json.contains(key)) continue;
+      const Json nodes = NodesIn(json[key]);
+      if (json[key].is_array() || nodes.size() > 1)
+        return ReadForEachNode(std::move(json), key, nodes, where);
+    }
+    return AddStep(json, where);
+  }
+
+  // As a list, with the members of each group in place of its name.
+  Json NodesIn(const Json& written) const {
+    Json nodes = Json::array();
+    for (const Json& one : written.is_array() ? written : Json::array({written})) {
+      const ReplicaSet members =
+          one.is_string() ? layout_.MembersOf(one.get<std::string>()) : ReplicaSet();
+      if (members.empty()) nodes.push_back(one);
+      for (const NodeId member : members) nodes.push_back(member.ToString());
+    }
+    return nodes;
+  }
+
+  // One step for each node. No time passes between them, and only the last has the name.
+  absl::Status ReadForEachNode(Json json, const char* key, const Json& nodes,
+                               const std::string& where) {
+    if (nodes.empty()) return JsonMisfit(where + "/" + key, "at least one node", nodes);
+    if (json.contains("in") && nodes.size() > 1)
+      return JsonMisfit(where + "/" + key, R"(the one node that takes the input in "in")", nodes);
+    for (std::uint32_t i = 0; i < nodes.size(); ++i) {
+      json[key] = nodes[i];
+      if (auto status = AddStep(json, where); !status.ok()) return status;
+      scenario_.steps.back().written_items.value = {i};
+      if (i + 1 < nodes.size()) scenario_.steps.back().name.clear();
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status AddStep(const Json& json, const std::string& where) {
     auto step = internal::ReadStepWithRoles(json, where, vocabulary_, layout_);
     if (!step.ok() && layout_.is_declared()) {
       return absl::InvalidArgumentError(std::string(step.status().message()) + " (the groups are " +
@@ -292,7 +331,7 @@ class StepListReader {
     const std::size_t length = steps.size() - first;
     const std::size_t end = first + length * times;
     if (end > kMostSteps) return TooManySteps();
-    std::map<std::string, std::uint32_t> repetitions;
+    std::map<std::pair<std::string, std::vector<std::uint32_t>>, std::uint32_t> repetitions;
     for (std::size_t i = first; i < end; ++i) {
       if (i == steps.size()) steps.push_back(steps[i - length]);
       Step& step = steps[i];
@@ -301,7 +340,7 @@ class StepListReader {
             step.pointer.value +
             R"(: a repeated step cannot have a trigger; wait with "run" or "until")");
       }
-      step.repetition.value = ++repetitions[step.pointer.value];
+      step.repetition.value = ++repetitions[{step.pointer.value, step.written_items.value}];
     }
     return absl::OkStatus();
   }

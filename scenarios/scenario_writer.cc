@@ -207,6 +207,8 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   }
   if (scenario.network_salt != 0) network["salt"] = ToJson(scenario.network_salt);
   if (scenario.ordered.has_value()) network["ordered"] = *scenario.ordered;
+  if (scenario.connection_per_call.has_value())
+    network["connection_per_call"] = *scenario.connection_per_call;
   if (!network.empty()) json["network"] = network;
   if (scenario.manual_timers) json["timers"] = "manual";
   if (scenario.served) json["served"] = true;

@@ -17,7 +17,7 @@ stampede_library(sim
     byzantine/liar.h byzantine/options.h byzantine/rounds_adversary.h byzantine/steps.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
-    engine/count_runs.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h
+    engine/count_runs.h post_recovery/idle_check.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
@@ -27,7 +27,7 @@ stampede_library(sim
     typed/protocol_options.h typed/record_size.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
     guarantee_table.cc names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
-    adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc
+    adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc adversaries/walks/walk_probes.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
     adversaries/turns/long_runs.cc adversaries/turns/loss_adversary.cc adversaries/turns/operator.cc
@@ -37,12 +37,12 @@ stampede_library(sim
     adversaries/quorum_adversary.cc adversaries/seeded_adversary.cc adversaries/strategy.cc
     adversaries/swarm_adversary.cc adversaries/swarm_plan.cc adversaries/twisted_adversary.cc adversaries/walks/walk.cc
     adversaries/walks/walk_adversary.cc adversaries/walks/walk_loose.cc adversaries/walks/walk_phases.cc adversaries/walks/walk_style.cc
-    adversaries/store_faults.cc adversaries/turns/straggler_adversary.cc adversaries/wrapping_adversary.cc
+    adversaries/actions.cc adversaries/store_faults.cc adversaries/turns/straggler_adversary.cc adversaries/wrapping_adversary.cc
     byzantine/liar.cc byzantine/options.cc byzantine/rounds_adversary.cc
     engine/any_network.cc engine/any_nodes.cc engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc
     engine/any_world.cc engine/calm.cc engine/checked_run.cc engine/count_runs.cc
     engine/coverage.cc engine/draw_options.cc post_recovery/post_recovery_check.cc post_recovery/lone_requests.cc
-    engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
+    post_recovery/idle_check.cc engine/role_guess.cc engine/send_counters.cc engine/storm_watch.cc engine/timers.cc engine/waits.cc
     engine/type_numbers.cc engine/who_must_progress.cc engine/world_commands.cc engine/world_faults.cc
     faults/fault_choice.cc faults/fault_spans.cc faults/faults.cc faults/patterns.cc faults/profile.cc faults/spare.cc
   DEPENDS

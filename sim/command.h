@@ -9,6 +9,7 @@
 #include <string>
 #include <variant>
 
+#include "stampede/core/enum_names.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
 #include "stampede/sim/faults/decisions.h"
@@ -28,7 +29,13 @@ struct InvokeOperation {
 
 // A client that draws its own operations ends its thinking, and invokes the next one now.
 struct InvokeDrawn {
+  // A read has the key of the latest write that was acknowledged. The operation is as drawn if the
+  // protocol has no ReadsOnly, or the user's mix has no such operation.
+  enum class Kind : std::uint8_t { kAny, kRead, kWrite };
+  friend constexpr auto EnumNames(Kind) { return Names("any", "read", "write"); }
+
   NodeId client;
+  Kind kind = Kind::kAny;
 };
 
 // Expires a set timer now.
@@ -78,8 +85,13 @@ struct ChangeFaults {
   FaultState faults;
 };
 
-// Calls World::Heal().
-struct HealAll {};
+// Calls World::Heal(). For the other two ways, see sim/post_recovery/idle_check.h.
+struct HealAll {
+  enum class How : std::uint8_t { kNow, kAfterIdling, kWithoutRequests };
+  friend constexpr auto EnumNames(How) { return Names("now", "after-idling", "without-requests"); }
+
+  How how = How::kNow;
+};
 
 // The node's sync ends now. Only for one that is held, or of a run that is `served`
 // (run_options.h).

@@ -7,7 +7,8 @@ namespace {
 
 TEST(GuaranteeTable, HasEveryGuarantee) {
   Guarantees listed;
-  for (const char* invariant : {"durable-term", "election-safety", "convergence", "progress"}) {
+  for (const char* invariant :
+       {"durable-term", "election-safety", "convergence", "progress", "applies-once"}) {
     for (const Guarantee one : GuaranteesBehind(invariant)) listed.Add(one);
   }
   EXPECT_EQ(AsList(listed).size(), EnumCount<Guarantee>());

@@ -26,10 +26,11 @@ enum class LineKind : std::uint8_t {
   kStackFrame,
   kAction,
   kStall,
-  kRace,     // a stall during which another thread ran
-  kStart,    // of a program
-  kRoutine,  // a request, or a driver that succeeds
-  kReady,    // the cluster is
+  kRace,         // a stall during which another thread ran
+  kStart,        // of a program
+  kRoutine,      // a request, or a driver that succeeds
+  kReady,        // the cluster is
+  kStaleAnswer,  // of a simulated service
 };
 
 // A step's log holds only strings, so the kind travels in two bytes before the text.

@@ -86,8 +86,8 @@ struct Vocabulary {
   // Of binaries: a hash of them and of the processor. A seed holds only while it stays the same.
   std::string_view programs = {};
   Versions versions = {};
-  // Of binaries: the last timers stand for an operator's actions, and then for drivers. Such a
-  // timer is set while its command may begin, and only FireTimer expires it.
+  // The last timers stand for an operator's actions, and then for drivers. Only FireTimer expires
+  // them. A binary sets such a timer while its command may begin. Other nodes are always ready.
   std::uint8_t actions = 0;
   std::uint8_t drivers = 0;
   RunTraits traits = {};

@@ -45,6 +45,8 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
       !in_order(settings.liveness_bound, Seconds(3600))) {
     return error("disk_latency, clock_offset_max and liveness_bound are between 0 and 1h");
   }
+  if (!in_order(settings.idle_faults, Seconds(3600)))
+    return error("idle_faults is between 0 and 1h");
   if (settings.exam.timeouts > ExamOptions::kMostTimeouts)
     return error("the post-recovery check idles for at most ", ExamOptions::kMostTimeouts,
                  " timeouts");

@@ -32,7 +32,9 @@ struct NetworkOptions {
   Duration latency_max = Microseconds(700);
   std::uint64_t salt = 0;
   bool ordered = false;  // TCP-like connections; see sim/engine/any_network.h
-  STAMPEDE_FIELDS(NetworkOptions, latency_min, latency_max, salt, ordered)
+  // `ordered` does not apply to an object store. Only older traces and scenarios switch this off.
+  bool connection_per_call = true;
+  STAMPEDE_FIELDS(NetworkOptions, latency_min, latency_max, salt, ordered, connection_per_call)
 };
 
 // Operations of an open loop arrive from `begins` until `ends`. The next ones wait until `heals`.
@@ -63,8 +65,9 @@ struct WorkloadOptions {
   DrawnValues values = DrawnValues::kPositive;  // for these two see AimOptions
   bool spares_checkers = false;
   std::optional<LoadTimes> load = {};
+  bool is_mix_drawn = false;  // and not the user's, so InvokeDrawn may ask for a kind that it lacks
   STAMPEDE_FIELDS(WorkloadOptions, think_min, think_max, salt, scripted, interval, mix, outstanding,
-                  goes_on, burst, values, spares_checkers, load)
+                  goes_on, burst, values, spares_checkers, load, is_mix_drawn)
 };
 
 // See sim/post_recovery/post_recovery_check.h.
@@ -109,6 +112,8 @@ struct RunSettings {
   ByzantineOptions byzantine = {};
   // A scripted client that has given up its last operation before healing asks again, too.
   bool insists_on_last = false;
+  // See sim/post_recovery/idle_check.h: how long the faults outlast the clients. 0: no such check.
+  Duration idle_faults;
   bool assumes_led_majority = false;  // see Connectivity. No file has it
   // Checked besides those that the protocol declares. A trace has them beside its violation.
   Guarantees guarantees = {};
@@ -116,7 +121,8 @@ struct RunSettings {
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
-                  aims, version, last_version, insist_on_key, exam, byzantine, insists_on_last)
+                  aims, version, last_version, insist_on_key, exam, byzantine, insists_on_last,
+                  idle_faults)
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

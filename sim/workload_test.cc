@@ -222,6 +222,35 @@ TEST(GivingUp, InAHuntAClientAsksForTheSameKeyAgain) {
   EXPECT_EQ(keys.size(), 1u);
 }
 
+struct GetsKeys : PutsKeys {
+  static std::string DrawOperation(const Cluster<GetsKeys>&, std::uint64_t key, std::uint16_t,
+                                   std::uint64_t index) {
+    const std::string put = PutsKeys::DrawOperation({}, key, 0, index);
+    return Below(Draw(~key, index), 2) == 0 ? put : "get" + put.substr(3, 3);
+  }
+  static bool ReadsOnly(const std::string& operation) { return operation.starts_with("get"); }
+};
+
+TEST(RequestedKind, AReadHasTheKeyOfTheLatestAcknowledgedWrite) {
+  RunOptions<GetsKeys> options;
+  options.cluster.clients = 2;
+  for (options.workload.salt = 0; options.workload.salt < 20; ++options.workload.salt) {
+    Workload<GetsKeys> workload;
+    workload.Start(options);
+    const auto invoke = [&](std::uint16_t client, InvokeDrawn::Kind kind, bool is_given_up) {
+      workload.Request(kind);
+      const auto asked = workload.Invoke(client);
+      workload.Returned(client, asked.number, is_given_up);
+      return asked.operation;
+    };
+    const std::string write = invoke(0, InvokeDrawn::Kind::kWrite, /*is_given_up=*/false);
+    ASSERT_THAT(write, testing::StartsWith("put"));
+    invoke(1, InvokeDrawn::Kind::kWrite, /*is_given_up=*/true);
+    EXPECT_EQ(invoke(1, InvokeDrawn::Kind::kRead, /*is_given_up=*/false),
+              "get" + write.substr(3, 3));
+  }
+}
+
 TEST(GivingUp, TheClientsOfEarlierTracesAskForWhateverComesNext) {
   RunOptions<ReadsAndWrites> options;
   options.insist_alike = false;

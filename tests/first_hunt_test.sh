@@ -14,7 +14,7 @@ PATH=$work:$PATH
 export TMPDIR=$work
 trap 'echo "failed in line $LINENO" >&2' ERR
 
-hunt=(hunt vsr --defect transfer-truncates-log --seed 22 --jobs 1 --shrink-for 1h --expect-finding)
+hunt=(hunt vsr --defect transfer-truncates-log --seed 54 --jobs 1 --shrink-for 1h --expect-finding)
 finding() { sed -n '/^VIOLATION/,/Replay it/p' | grep -vE 'Replay it|Scenario:'; }
 "$first" "${hunt[@]}" >first.txt
 diff <(finding <first.txt) <("$whole" "${hunt[@]}" | finding)

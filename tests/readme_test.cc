@@ -31,9 +31,12 @@ TEST(Documents, TheFindingIsWhatTheHuntPrints) {
 
 TEST(Documents, ThePictureIsThatOfTheFinding) {
   const std::string page = TextOf(InTree("/docs/findings.md"));
-  const std::size_t begin = page.find("\n    {\"version\"");
+  const std::size_t command = page.find("\nstampede hunt ") + sizeof("\nstampede");
+  const std::string whole =
+      Stampede(page.substr(command, page.find('\n', command) - command) + " --whole").out;
+  const std::size_t begin = whole.find("\n    {\"version\"");
   const std::string file = NewFolder() + "/finding.json";
-  std::ofstream(file) << page.substr(begin, page.find("\n\n", begin) - begin);
+  std::ofstream(file) << whole.substr(begin, whole.find("\n\n", begin) - begin);
   EXPECT_EQ(Stampede("report " + file + " --why --format svg").out,
             TextOf(InTree("/docs/images/finding.svg")));
 }

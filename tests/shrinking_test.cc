@@ -147,8 +147,9 @@ struct Story {
 void ExpectSameStory(const Json& shrunk, const Json& run, const Story& story) {
   SCOPED_TRACE(shrunk.dump());
   std::map<std::string, double> had = FaultsInFile(run);
-  // A cut loses messages too.
-  if (story.may_be_schedule) had["drop"] += had["cut"];
+  // A cut loses messages too, so one drop may stand for it unless the options choose the faults.
+  if (story.may_be_schedule || story.options.find("faults") == std::string::npos)
+    had["drop"] += had["cut"];
   for (const auto& [fault, strength] : FaultsInFile(shrunk))
     EXPECT_LE(strength, had[fault]) << fault;
   for (const std::string& place : story.fixed) {

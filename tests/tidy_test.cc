@@ -530,6 +530,9 @@ TEST(SourceTree, IncludesEveryHeader) {
   text << std::ifstream(Root() / script).rdbuf();
   std::vector<File> files = Files();
   files.push_back({script, text.str()});
+  // Files() has no C.
+  const std::string node = "examples/library/node.c";
+  files.push_back({node, (std::ostringstream() << std::ifstream(Root() / node).rdbuf()).str()});
   ExpectNone(HeadersNobodyIncludes(files));
 }
 TEST(SourceTree, SaysNothingInTwoRooms) {

@@ -32,10 +32,10 @@ typed tests/nodes/maelstrom/node.py
 typed tests/nodes/maelstrom/challenges.py
 # Debian's redis-py has no annotations.
 for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
-for client in examples/{etcd,nats,postgresql,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
+for client in examples/{etcd,nats,postgresql,raft-service,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,lint,make_wheel,slowest_tests}.py
 typed tools/bench/findings/*.py tools/bench/findings/subjects/*.py
-typed tools/bench/baseline.py tools/bench/mutants.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
+typed tools/bench/{baseline,mutants,service_hunts}.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
 typed --disable-error-code import examples/payments/*.py
 
 unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)
@@ -46,6 +46,7 @@ unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs g
 (cd tests/nodes/go && go vet .)
 (cd tests/nodes/binaries/go && go vet .)
 examples/etcd-raft/build.sh vet
+examples/raft-service/build.sh vet
 GO111MODULE=off GOPATH=/usr/share/gocode go vet examples/cluster/etcd_load.go
 
 # Debian's Rust, because other versions have other lints. `cargo clippy` would prefer rustup's.

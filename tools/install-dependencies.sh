@@ -24,6 +24,7 @@ page=(esbuild node-typescript)
 wheel=(binutils patchelf python3 python3-pip python3-setuptools python3-wheel)
 rust=(cargo librust-tokio-dev rust-clippy rustfmt)
 nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-etcd-server-dev iproute2 mosquitto
+       golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev
        e2fsprogs libsqlite3-dev mypy nats-server nginx-light openssl procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
        python3-venv redis-server "${rust[@]}" "${wheel[@]}")

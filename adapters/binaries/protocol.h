@@ -42,6 +42,7 @@ struct Startup : kernel::RunRecord {
     NodeId node;         // on which it was last due
     NodeId latest;       // on which it has succeeded
     std::uint32_t failures_since_healing = 0;
+    std::uint32_t failures_in_restart = 0;  // also since healing, but while a server was not ready
     bool was_begun_by_healing = false;
     bool has_failed = false;  // its latest attempt has, or was cut short
   };
@@ -196,6 +197,7 @@ struct Binaries {
   static void Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                    Effects<Binaries>& out);
   static void End(Replica& replica) { replica.node.reset(); }
+  static bool SyncsOnFullDisk(const Config& config) { return config.kernel > 3; }
   static bool KillProcesses(Replica& replica);
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
   static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
@@ -233,7 +235,7 @@ struct Binaries {
     if (cluster.config.processors < 1 || cluster.config.processors > kMostProcessors)
       return absl::InvalidArgumentError("processors: from 1 to 64");
     if (cluster.config.kernel < 1 || cluster.config.kernel > kernel::kLatestVersion)
-      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 to 3");
+      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 to 4");
     if (cluster.clients == 0 && !ThePlan().drivers.empty())
       return absl::InvalidArgumentError("drivers run on the first client, so a run needs one");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)

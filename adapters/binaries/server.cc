@@ -228,9 +228,12 @@ class Server final : public Node {
     const bool opens = std::ranges::count(all, std::optional(place), &ActionPlan::after) > 0;
     // A server that healing has just restarted may refuse "thaw" until it has a leader.
     constexpr std::uint32_t kTriesOfHealing = 10;
-    if (all[place].after.has_value() && !opens && startup().is_healed &&
-        ++action.failures_since_healing < kTriesOfHealing)
-      return;
+    constexpr std::uint32_t kTriesOfRestart = 30;  // they outlast the 40 timeouts that it may take
+    if (all[place].after.has_value() && !opens && startup().is_healed) {
+      const bool is_restarting = !(startup().restarting - startup().fenced).empty();
+      if (is_restarting && ++action.failures_in_restart < kTriesOfRestart) return;
+      if (++action.failures_since_healing < kTriesOfHealing) return;
+    }
     action.owed_by.Remove(host_.node());
     if (opens) action.begun = ~0U;
   }

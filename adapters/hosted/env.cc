@@ -33,9 +33,17 @@ void Env::Send(std::uint16_t to, std::string_view name, std::string bytes) {
 }
 
 void Env::Send(std::uint16_t to, std::size_t type, std::string bytes) {
+  Send(to, type, std::move(bytes), "");
+}
+
+void Env::Send(std::uint16_t to, std::size_t type, std::string bytes, std::string description) {
   if (to >= nodes_) return Fail("messages go to nodes that exist");
   if (type >= message_names_.size()) return Fail("kMessages names all messages");
-  Leave({.to = to, .type = type, .bytes = Bytes(std::move(bytes)), .request = {}, .result = {}});
+  Leave({.to = to,
+         .type = type,
+         .bytes = Bytes(std::move(bytes), std::move(description)),
+         .request = {},
+         .result = {}});
 }
 
 void Env::AnswerWith(const Request& request, std::any result) {

@@ -99,6 +99,8 @@ class Env {
   // Sends to any node, including this one. `name` is in Node::kMessages; `type` is an index there.
   void Send(std::uint16_t to, std::string_view name, std::string bytes);
   void Send(std::uint16_t to, std::size_t type, std::string bytes);
+  // Findings show the description, which is text or a JSON object, in place of the bytes.
+  void Send(std::uint16_t to, std::size_t type, std::string bytes, std::string description);
   // Sends the result of an operation to the client.
   template <class Result>
   void Answer(const Request& request, Result result) {

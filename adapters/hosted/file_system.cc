@@ -86,6 +86,7 @@ absl::StatusOr<std::size_t> FileSystem::Write(std::string_view path, std::uint64
   if (offset > kLargestFile || bytes.size() > kLargestFile - offset) return TooLarge(path);
   if (volume_.faults().full && offset + bytes.size() > Size(path).value_or(0)) {
     ReportHitInStep(FaultHit::kFullDisk);
+    stampede::internal::NoteSymptom(FaultHit::kNoSpace);
     if (Exists(path)) volume_.TellFailure("write", *InodeOf(path), "the disk is full");
     return absl::ResourceExhaustedError(std::string(path) + ": no space left on device");
   }

@@ -19,6 +19,9 @@
 //   static constexpr bool kConverges = true, kKeepsTerm = true
 //                                    turn on `convergence` and `durable-term`, which judge the
 //                                    Summary (docs/node-reports.md)
+//   static constexpr bool kSummaryIsReentrant = true
+//                                    with kKeepsTerm: Summary() may be called from inside Send,
+//                                    which tells the term of each message
 //   static constexpr bool kSameStates = true, and std::uint64_t StateDigest() const
 //                                    turn on `same-states`: equal `committed` means equal digests
 //   State()                          returns a struct with a field list, which reports, scenarios
@@ -40,6 +43,9 @@
 //   static std::string ShowMessage(std::string_view type, std::string_view bytes)
 //                                    the text of a message in findings, such as "term 3, index 7".
 //                                    Without it, or for "", JSON is shown by its fields
+//   static constexpr auto kActions = Names(...), and void OnOperatorAction(std::size_t index)
+//                                    what an operator may ask of a node. Hunts start actions like
+//                                    faults. "remove-r4" is only for clusters that have an r4
 //   kName, kNetwork, kVersions, kGuarantees
 //                                    as in core/protocol.h
 //
@@ -118,11 +124,14 @@ struct Hosted : hosted::internal::ClientsOf<
   static constexpr bool kRotatesLeaders = stampede::kRotatesLeaders<Node>;
   static constexpr bool kConverges = stampede::kConverges<Node>;
   static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
+  static constexpr bool kSummaryIsReentrant = requires { requires Node::kSummaryIsReentrant; };
   static constexpr bool kSameStates = requires { requires Node::kSameStates; };
   static constexpr Guarantees kGuarantees = kGuaranteesOf<Node>;
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
   static constexpr std::size_t kMessageCount = kMessageNames.size();
   static constexpr auto kTimerNames = hosted::internal::TimerNames<Node>();
+  static constexpr auto kHostedActions = hosted::internal::ActionNames<Node>();
+  static constexpr std::size_t kFirstAction = kTimerNames.size() + (kHasSockets ? 2 : 1);
 
   using Message =
       typename hosted::internal::MessageOf<Node, std::make_index_sequence<kMessageCount>>::Type;
@@ -131,12 +140,14 @@ struct Hosted : hosted::internal::ClientsOf<
     STAMPEDE_FIELDS(Durable, disk)
   };
 
-  // The node's timers, followed by the client's retry timer and that of the sockets.
+  // The node's timers, followed by the client's retry timer, that of the sockets, and the actions.
   enum class Timer : std::uint8_t {};
   friend constexpr auto EnumNames(Timer) {
-    std::array<std::string_view, kTimerNames.size() + (kHasSockets ? 2 : 1)> names;
+    std::array<std::string_view, kFirstAction + kHostedActions.size()> names;
     for (std::size_t i = 0; i < kTimerNames.size(); ++i) names[i] = kTimerNames[i];
-    names.back() = "resend";
+    for (std::size_t i = kFirstAction; i < names.size(); ++i)
+      names[i] = kHostedActions[i - kFirstAction];
+    names[kFirstAction - 1] = "resend";
     names[kTimerNames.size()] = "ask-again";
     return names;
   }
@@ -165,6 +176,7 @@ struct Hosted : hosted::internal::ClientsOf<
       if (CurrentRunPosition().fatal_step == RunPosition::kNoStep) delete process;
     }
   };
+  using EpochAndTerm = std::pair<std::uint64_t, std::uint64_t>;
   struct Replica {
     ReplicaSummary summary;
     std::vector<hosted::Execution> executed;  // commands executed in the latest step
@@ -173,12 +185,17 @@ struct Hosted : hosted::internal::ClientsOf<
     FileFaults file_faults;               // faults of the current step
     ReplicaSummary latest;                // also during a blocking sync, if kKeepsTerm
     std::optional<std::uint64_t> digest;  // if kSameStates
+    std::vector<std::optional<EpochAndTerm>> terms_when_sent;  // by message of the latest step
     STAMPEDE_FIELDS(Replica, summary, executed, state)
-    STAMPEDE_LEFT_OUT(process, file_faults, latest, digest)
+    STAMPEDE_LEFT_OUT(process, file_faults, latest, digest, terms_when_sent)
   };
 
   static const ReplicaSummary& LatestSummary(const Replica& replica) {
     return P::kKeepsTerm ? replica.latest : replica.summary;
+  }
+  static std::optional<EpochAndTerm> TermWhenSent(const Replica& replica, std::size_t message) {
+    const auto& terms = replica.terms_when_sent;
+    return message < terms.size() ? terms[message] : std::nullopt;
   }
   static std::optional<std::uint64_t> ReportedDigest(const Replica& replica) {
     return replica.digest;
@@ -217,11 +234,13 @@ struct Hosted : hosted::internal::ClientsOf<
 
  private:
   static constexpr auto kAskAgain = static_cast<Timer>(kTimerNames.size());
+  // Such a node reads its settings and defects from the second argument of its constructor.
+  static constexpr bool kTakesConfig = requires { requires Node::kTakesConfig; };
 
   // Turns a node's output into the effects of a step.
   class OutletTo final : public hosted::internal::Outlet {
    public:
-    explicit OutletTo(Effects<P>& out) : out_(out) {}
+    OutletTo(Replica& self, Effects<P>& out) : self_(self), out_(out) {}
 
     void Send(std::uint16_t to, std::size_t type, hosted::Bytes bytes, bool at_once) override {
       SendAs(std::make_index_sequence<kMessageCount>(), NodeId::Replica(to), type, std::move(bytes),
@@ -269,6 +288,14 @@ struct Hosted : hosted::internal::ClientsOf<
     }
     template <class M>
     void Leave(NodeId to, M message, bool at_once) {
+      if constexpr (P::kKeepsTerm && kSummaryIsReentrant) {
+        auto& term = self_.terms_when_sent.emplace_back();
+        // There is no object to ask while its constructor runs.
+        if (const auto& node = self_.process->node; node != nullptr && !to.is_client()) {
+          const ReplicaSummary summary = node->Summary();
+          term = {summary.epoch, summary.term};
+        }
+      }
       if (at_once) {
         out_.SendNow(to, std::move(message));
       } else {
@@ -276,12 +303,14 @@ struct Hosted : hosted::internal::ClientsOf<
       }
     }
 
+    Replica& self_;
     Effects<P>& out_;
   };
 
   static void TakeStep(const Context<P>& context, Replica& self, const Input<P>& input,
                        Effects<P>& out) {
-    OutletTo outlet(out);
+    OutletTo outlet(self, out);
+    self.terms_when_sent.clear();
     const auto* boot = std::get_if<Boot<P>>(&input.event);
     if (boot != nullptr) self.process.reset(new Process(StartOf(context, *boot)));
     hosted::internal::Host& host = self.process->host;
@@ -289,13 +318,19 @@ struct Hosted : hosted::internal::ClientsOf<
     if (boot != nullptr) {
       if constexpr (hosted::internal::IsKernel<Node>) {
         self.process->node = std::make_unique<Node>(host, context);
+      } else if constexpr (kTakesConfig) {
+        self.process->node = std::make_unique<Node>(host.env(), context.config);
       } else {
         self.process->node = std::make_unique<Node>(host.env());
       }
     } else if (const auto* receive = std::get_if<Receive<P>>(&input.event)) {
       Take(*receive, host, *self.process->node);
     } else if (const auto* expire = std::get_if<Expire<P>>(&input.event)) {
-      host.Expire(static_cast<std::size_t>(expire->timer));
+      const auto timer = static_cast<std::size_t>(expire->timer);
+      if (timer < kFirstAction) host.Expire(timer);
+      if constexpr (!kHostedActions.empty()) {
+        if (timer >= kFirstAction) self.process->node->OnOperatorAction(timer - kFirstAction);
+      }
     } else if (const auto* synced = std::get_if<Synced>(&input.event)) {
       host.Synced(synced->token.value());
     }
@@ -324,7 +359,7 @@ struct Hosted : hosted::internal::ClientsOf<
     for (std::size_t i = 0; i < EnumCount<KnobOf<P>>(); ++i) {
       start.knobs |= std::uint64_t{context.IsOn(static_cast<KnobOf<P>>(i))} << i;
     }
-    if constexpr (requires { context.config.defect; }) {
+    if constexpr (requires { context.config.defect; } && !kTakesConfig) {
       start.defect = static_cast<std::uint64_t>(context.config.defect);
     }
     if constexpr (requires { context.config.file_system; }) {

@@ -7,6 +7,7 @@
 #include <ctime>
 #include <optional>
 
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/time.h"
 
 namespace stampede::kernel {
@@ -48,6 +49,10 @@ struct Clocks {
       case CLOCK_BOOTTIME: return uptime;
       default: return std::nullopt;
     }
+  }
+  void NoteReadOfWall() const {
+    if (set_back > Duration())
+      stampede::internal::NoteSymptom(stampede::internal::FaultHit::kClockSetBack);
   }
   // When the clock reads `time`. REQUIRES: it exists.
   LocalTime TimeOn(clockid_t clock, const timespec& time) const {

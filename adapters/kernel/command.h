@@ -35,7 +35,7 @@ struct Command {
   Hazards hazards = {};
 };
 
-inline constexpr int kLatestVersion = 3;
+inline constexpr int kLatestVersion = 4;
 
 // What differs between the machines of binaries. A linked program has the defaults.
 struct Traits {

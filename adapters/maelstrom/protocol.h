@@ -54,9 +54,10 @@ struct Maelstrom {
     bool has_load = false;
     bool adds_zero = false;      // one delta in five is 0, as in Maelstrom
     bool has_more_keys = false;  // see Maelstrom::DrawOperation
+    bool clients_stay = false;   // with their first node, as in Maelstrom
     binaries::OfRun<Services> services;
     STAMPEDE_FIELDS(Config, file_system, programs, availability, processors, varies_threads,
-                    waits_as_maelstrom, has_load, adds_zero, has_more_keys, kernel)
+                    waits_as_maelstrom, has_load, adds_zero, has_more_keys, kernel, clients_stay)
     STAMPEDE_LEFT_OUT(keeps_alive_as_linux, renames_fail, start, strikes_start, last_driver,
                       startup, session, services)
   };
@@ -97,6 +98,7 @@ struct Maelstrom {
   static void Step(const Context<Maelstrom>& context, Client& self, const Input<Maelstrom>& input,
                    Effects<Maelstrom>& out);
   static void End(Replica& replica) { replica.node.reset(); }
+  static bool SyncsOnFullDisk(const Config& config) { return config.kernel > 3; }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
   static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
     replica.stalls = {stalls, is_healed};

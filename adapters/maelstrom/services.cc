@@ -42,15 +42,16 @@ Applied Apply(std::string_view body, const Value* held) {
 
 }  // namespace
 
-std::optional<std::string> Services::Answer(const Request& request) {
+std::optional<Services::Reply> Services::Answer(const Request& request) {
   const std::string type = StringMember(request.body, "type");
   if (type == "error" || type.ends_with("_ok")) return std::nullopt;
-  const std::string reply = request.service != Service::kLinTso
-                                ? AnswerOfStore(request, stores_[request.service])
-                            : type == "ts" ? absl::StrCat(R"("type":"ts_ok","ts":)", timestamps_++)
-                                           : Error(10, "this service has only ts");
-  return absl::StrCat("{", reply, R"(,"in_reply_to":)",
-                      std::string(Value(Member(request.body, "msg_id")).json()), "}");
+  Reply reply = request.service != Service::kLinTso
+                    ? AnswerOfStore(request, stores_[request.service])
+                : type == "ts" ? Reply{absl::StrCat(R"("type":"ts_ok","ts":)", timestamps_++)}
+                               : Reply{Error(10, "this service has only ts")};
+  reply.body = absl::StrCat("{", reply.body, R"(,"in_reply_to":)",
+                            std::string(Value(Member(request.body, "msg_id")).json()), "}");
+  return reply;
 }
 
 // The write whose value the request finds; null if it finds none.
@@ -79,7 +80,7 @@ const Services::Write* Services::ChooseWrite(const Request& request, const Write
   return chosen;
 }
 
-std::string Services::AnswerOfStore(const Request& request, Store& store) {
+Services::Reply Services::AnswerOfStore(const Request& request, Store& store) {
   const std::uint64_t key = Value(Member(request.body, "key")).DigestOfContent();
   Writes& writes = store.keys[key];
   constexpr int kStaleRequests = 3;  // in Maelstrom, all three miss a write one time in eight
@@ -88,14 +89,29 @@ std::string Services::AnswerOfStore(const Request& request, Store& store) {
                      asked != asked_for_client_.end() && ++asked->second[key] <= kStaleRequests;
   const Write* const found = ChooseWrite(request, writes, stays, store);
   Applied outcome = Apply(request.body, found == nullptr ? nullptr : &found->value);
+  // The answer is stale if the latest value would give another one, or another effect.
+  std::string latest;
+  if (!writes.empty()) {
+    const auto rank = [](const Write& write) { return std::pair(write.stamp, write.number); };
+    const Write& last = request.service == Service::kLwwKv
+                            ? *std::ranges::max_element(writes, {}, rank)
+                            : writes.back();
+    const bool skips_write = request.service == Service::kSeqKv && outcome.written.has_value() &&
+                             found != nullptr && found->value.HasContentOf(*outcome.written) &&
+                             !last.value.HasContentOf(found->value);
+    if (skips_write || Apply(request.body, &last.value).reply != outcome.reply)
+      latest = last.value.json();
+  }
   if (request.service == Service::kSeqKv && outcome.written.has_value()) {
     // An operation that changes nothing can happen in the past, even a write. Any other happens
     // last.
-    if (found != nullptr && found->value.HasContentOf(*outcome.written)) return outcome.reply;
+    if (found != nullptr && found->value.HasContentOf(*outcome.written))
+      return {outcome.reply, latest};
+    latest.clear();
     store.seen[request.client] = store.times.size();
     outcome = Apply(request.body, writes.empty() ? nullptr : &writes.back().value);
   }
-  if (!outcome.written.has_value()) return outcome.reply;
+  if (!outcome.written.has_value()) return {outcome.reply, latest};
 
   // The clocks of lww-kv are only roughly right, but a write outranks what its replica has.
   LocalTime stamp = request.now + Duration(Between(SubKey(request.entropy, "clock"), 0,
@@ -104,7 +120,7 @@ std::string Services::AnswerOfStore(const Request& request, Store& store) {
   store.times.push_back(request.now);
   store.seen[request.client] = store.times.size();
   writes.push_back({*std::move(outcome.written), store.times.size(), stamp});
-  return outcome.reply;
+  return {outcome.reply, latest};
 }
 
 }  // namespace stampede::maelstrom

@@ -40,8 +40,12 @@ class Services {
     std::uint64_t entropy = 0;
     bool first_requests_are_stale = false;
   };
-  // The body of the reply. Nothing if the request is itself a reply.
-  std::optional<std::string> Answer(const Request& request);
+  struct Reply {
+    std::string body;
+    std::string latest = {};  // the key's value, if the reply is based on an older one
+  };
+  // Nothing if the request is itself a reply.
+  std::optional<Reply> Answer(const Request& request);
 
   // The node gets a request of a client; it answers one.
   void BeginRequest(const std::string& node) { asked_for_client_[node].clear(); }
@@ -61,7 +65,7 @@ class Services {
     std::map<std::string, std::size_t> seen;
   };
 
-  std::string AnswerOfStore(const Request& request, Store& store);
+  Reply AnswerOfStore(const Request& request, Store& store);
   static const Write* ChooseWrite(const Request& request, const Writes& writes, bool stays,
                                   Store& store);
 

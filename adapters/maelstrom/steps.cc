@@ -165,13 +165,19 @@ class ReplicaStep {
   void Hear(const Message& message) {
     if (!message.to_service.has_value()) return self_.kept.push_back(message);
     const std::string service(EnumName(*message.to_service));
-    const std::optional<std::string> reply = context_.config.services.get()->Answer(
+    const std::optional<Services::Reply> reply = context_.config.services.get()->Answer(
         {*message.to_service, message.src, message.body.json(), input_.now,
          ThePlan().timeout * kTimeoutsOfLag, input_.entropy, HasOneFinalRead(ThePlan().workload)});
     if (!reply.has_value()) return;
-    Tell(out_, [&] { return service + " answers " + Shown(*reply); });
+    Tell(out_, [&] {
+      if (reply->latest.empty()) return service + " answers " + Shown(reply->body);
+      return Tagged(internal::LineKind::kStaleAnswer,
+                    service + " answers " + Shown(reply->body) +
+                        ", which is stale: the latest value of key " +
+                        Shown(Member(message.body.json(), "key")) + " was " + Shown(reply->latest));
+    });
     const std::optional<NodeId> asker = NodeCalled(message.src);
-    out_.Send(asker.value_or(context_.self), MessageOf(service, *reply));
+    out_.Send(asker.value_or(context_.self), MessageOf(service, reply->body));
   }
 
   // A program may need a service in order to start, and if it takes long, perhaps its peers.
@@ -260,10 +266,12 @@ bool HasRested(const Context<Maelstrom>& context, LocalTime now) {
 
 // Maelstrom's clients stay with one node, and a program may rest its promise about sessions on
 // that. Elsewhere a client that moves finds more.
-ReplicaSet ServersOf(const Context<Maelstrom>& context, LocalTime now) {
+// Final reads ask every node, as those of Maelstrom's clients do together.
+ReplicaSet ServersOf(const Context<Maelstrom>& context, LocalTime now, bool has_operation) {
   const harness::Promise promise = ThePlan().workload.promise;
   if (promise != harness::Promise::kSessionSerializable &&
-      promise != harness::Promise::kSessionSnapshotIsolation && !MeasuresShare(context, now))
+      promise != harness::Promise::kSessionSnapshotIsolation && !MeasuresShare(context, now) &&
+      !(context.config.clients_stay && has_operation))
     return context.all_replicas();
   ReplicaSet own;
   own.Add(harness::FirstToAsk(context));
@@ -302,7 +310,8 @@ void Maelstrom::Step(const Context<Maelstrom>& context, Client& self, const Inpu
            self.protocol_error, out);
     }
   }
-  auto settings = harness::ClientSettings::InRounds(ServersOf(context, input.now),
+  const bool has_operation = self.waits || std::holds_alternative<Invoke<Maelstrom>>(input.event);
+  auto settings = harness::ClientSettings::InRounds(ServersOf(context, input.now, has_operation),
                                                     ThePlan().timeout, /*repeats=*/false);
   settings.numbers_restarts = true;
   if (context.config.waits_as_maelstrom) settings.patience = ThePlan().timeout * 5;

@@ -543,15 +543,15 @@ TEST(CheckQuestions, CountsTheElementsOfAListOnOneLine) {
   const std::string write = R"([[0, "invoke", "write", "line 9"], [0, "ok", "write", null], )";
   ExpectChecks({
       {write + R"([1, "invoke", "read", null], [1, "ok", "read", null]])", "", 1,
-       R"(no order explains element 4: [1, "ok", "read", null])"},
+       "no order explains element 4: read returned nil"},
       {write + R"([1, "invoke", "read", null], [1, "ok", "read", null]])", "", 1,
-       "The answers of elements 2 and 4"},
+       R"(write "line 9" -> ok   (element 2))"},
       {write + R"([1, "invoke", "read", null], [1, "ok", "read", null]])", "--output json", 1,
        R"("lines_are_elements":true)"},
       {write + R"([1, "invoke", "read", null], [1, "invoke", "read", null]])", "", 2,
        "element 4: process 1 begins an operation, but has one open since element 3"},
       {"[{:process 0 :type :invoke :f :read} #a.Op{:process 0 :type :ok :f :read :value 3}]", "", 1,
-       "element 2: #a.Op{"},
+       "element 2: read returned 3"},
   });
 }
 

@@ -133,7 +133,7 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
                         of_maelstrom.values);
   ProtocolRegistry of_node;
   NodeProtocol nodes;
-  internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
+  if (!internal::NodesAreLibrary()) internal::SetLanguageOfNodes(internal::NodeLanguage::kCpp);
   if (!ways.empty()) {
     absl::StatusOr<NodeProtocol> loaded = Load(ways, others);
     // These two need the option only for the commands that they print.

@@ -65,7 +65,7 @@ TEST_P(BadUsageTest, ExitsWithTwoAndSaysWhatIsWrong) {
 INSTANTIATE_TEST_SUITE_P(
     Cases, BadUsageTest,
     testing::Values(
-        BadCase{"", "subcommand is required"},
+        BadCase{"", "name one of the commands: hunt, "},
         BadCase{"hnut", "there is no command 'hnut', did you mean 'hunt'?"},
         BadCase{"hunt paxos", "there is no protocol 'paxos'"},
         BadCase{"hunt vrs", "did you mean 'vsr'?"}, BadCase{"hunt --frobnicate", "--frobnicate"},
@@ -340,9 +340,9 @@ TEST(CommandLine, ChecksAHistory) {
   EXPECT_EQ(bad.code, 1) << bad.err;
   EXPECT_THAT(bad.out, testing::ContainsRegex(
                            "stale-reads-1.log: violation, [0-9]+ operations, cas-register"));
-  EXPECT_THAT(bad.out, HasSubstr("no order explains line 21: INFO  jepsen.util - "));
-  EXPECT_THAT(bad.out, HasSubstr("The longest linearizable prefix ends with line 18."));
-  EXPECT_THAT(bad.out, HasSubstr("the object: "));
+  EXPECT_THAT(bad.out, HasSubstr("no order explains line 21: read returned 3, expected 0\n"
+                                 "  it contradicts line 14\n"));
+  EXPECT_THAT(bad.out, HasSubstr("read -> 3   <- fits nowhere\n"));
   const Result good = Stampede("check " + folder + "kv/sound.txt --model kv --output json");
   EXPECT_EQ(good.code, 0) << good.err;
   EXPECT_THAT(good.out, testing::StartsWith("{\"file\":"));

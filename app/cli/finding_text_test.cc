@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <cstdlib>
 #include <fstream>
+#include <map>
 #include <regex>
 #include <sstream>
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "stampede/core/json.h"
@@ -54,18 +56,15 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
     const std::string defect(defects[i].name);
     const std::string words = "hunt --seed 1 " + protocol + " --defect " + defect +
                               (all ? " --runs 1000000" : " --runs 300 --shrink-runs 1000");
-    Result hunt = Stampede(words);
+    const Result hunt = Stampede(words + " --whole");
     if (hunt.code == 0) continue;
     ++pasted;
-    const char* const whole =
-        hunt.out.find("--whole prints it") == std::string::npos ? "" : " --whole";
-    if (*whole != '\0') hunt = Stampede(words + whole);
     const std::string scenario = PartOf(hunt.out, "\n    {\"version\"", "\n\n");
     std::ofstream(file) << scenario;
     EXPECT_EQ(Stampede("run " + file).code, 0) << defect << scenario;
     Stampede("run " + file + " --trace " + file + "l");
     const std::string head = PartOf(hunt.out, "VIOLATION", "of virtual time\n");
-    EXPECT_THAT(Stampede("replay " + file + "l" + whole).out, testing::HasSubstr(head)) << defect;
+    EXPECT_THAT(Stampede("replay " + file + "l --whole").out, testing::HasSubstr(head)) << defect;
     EXPECT_NE(head, "") << defect;
   }
   EXPECT_GE(pasted, 3);
@@ -74,11 +73,12 @@ TEST_P(PastedScenarioTest, FailsAsTheFindingSays) {
 INSTANTIATE_TEST_SUITE_P(Shipped, PastedScenarioTest, testing::Values("vsr", "raft", "abd"),
                          [](const auto& test) { return std::string(test.param); });
 
-TEST(FindingText, ComesFirstAndIsFollowedByTotalsAndTheOverview) {
+TEST(FindingText, ComesFirstAndIsFollowedByTotalsAndAnOverviewOfSeveralRuns) {
   const std::string out = HuntOfDefect("--defect stale-read").out;
   EXPECT_THAT(out, testing::ContainsRegex("^Hunting [^\n]*\n\nVIOLATION "));
-  EXPECT_THAT(out, testing::ContainsRegex("\n\n[^\n]* events[^\n]*\n1 run violates[^\n]*\n\n"
-                                          "Failing runs[^\n]*\n[^\n]*\n[^\n]* seed [0-9]+\n$"));
+  EXPECT_THAT(out, testing::ContainsRegex("\n\n[^\n]* events[^\n]*\n1 run violates[^\n]*\n$"));
+  EXPECT_THAT(Stampede("hunt --seed 1 --runs 100 --defect stale-read --keep-going --no-shrink").out,
+              testing::ContainsRegex("\n\nFailing runs[^\n]*\n[^\n]*\n[^\n]* seed [0-9]+\n"));
 }
 
 TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
@@ -89,17 +89,20 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
                                           " c[0-9] [^\n]*\n(    [^\n]*\n)*  [NT]"));
 }
 
-TEST(FindingText, OfTheReadmeHasItsValuesItsCauseAndItsScenario) {
+TEST(FindingText, OfTheReadmeHasItsValuesAndItsCauseOnOneScreen) {
   const std::string out =
-      Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 6").out;
-  EXPECT_THAT(out, testing::HasSubstr("c1: get k0 returned \"\", expected \"c0.2\"\n"));
-  EXPECT_THAT(out, testing::ContainsRegex("! +[0-9]+ r2 +view timer, early -> "));
+      Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 1").out;
+  EXPECT_THAT(out, testing::HasSubstr("c1: get k1 returned \"\", expected \"c0.1\"\n"));
+  EXPECT_THAT(out, testing::ContainsRegex("! +[0-9]+ r2 +view timer, early"));
+  EXPECT_THAT(out, testing::HasSubstr("-> StartView (r0 never gets it)"));
   EXPECT_THAT(out, testing::ContainsRegex("r1 +DoViewChange[^\n]*  leader,"));
   // The read that goes wrong changes nothing.
-  EXPECT_THAT(out, testing::ContainsRegex("from c1 +unchanged: leader,[^\n]*\n +-> Reply"));
+  EXPECT_THAT(out, testing::ContainsRegex("r0 +Request[^\n]* unchanged: leader,"));
   EXPECT_THAT(out, testing::Not(testing::HasSubstr("sync done")));
-  EXPECT_THAT(PartOf(out, "A scenario that fails", "Replay it"),
-              testing::HasSubstr("\"steps\": ["));
+  EXPECT_THAT(out, testing::HasSubstr("Its scenario has 14 actions"));
+  EXPECT_LE(std::ranges::count(PartOf(out, "VIOLATION", "Found by"), '\n'), 40) << out;
+  std::istringstream lines(PartOf(out, "VIOLATION", "Replay it"));
+  for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
   EXPECT_THAT(HuntOfDefect("raft --defect acknowledges-whole-log").out,
               testing::ContainsRegex("r[0-9] and r[0-9] differ in: "));
 }
@@ -183,21 +186,30 @@ std::uint64_t SumOf(const std::string& text, const std::string& pattern) {
 struct PrintedTimeline {
   explicit PrintedTimeline(const std::string& out) {
     const std::regex row("^  ([ !x]) +([0-9]+) +([0-9.]+ )?[rc][0-9]+ .*");
-    const std::regex loss(".* lost \\(([a-z ]+)\\): [rc][0-9]+->(.*?)( \\(.* similar\\))?");
     const std::regex gap(" +\\.\\.\\. .*");
-    std::istringstream lines(PartOf(out, "    step ", "\n\n"));
+    const std::size_t head = out.rfind('\n', out.find("    step ")) + 1;
+    const std::string table = out.substr(head, out.find("\n\n", head) - head);
+    const std::size_t event_column = table.find("event");
+    const std::size_t state_column = table.substr(0, table.find('\n')).find("state");
+    std::istringstream lines(table);
     std::smatch match;
+    bool is_of_step = false;
     for (std::string line; std::getline(lines, line);) {
-      if (std::regex_match(line, match, row) && line.find(" crashes") == std::string::npos) {
-        steps.push_back(std::stoull(match[2]));
-        faults += match[1] == "!" ? 1U : 0U;
-      } else if (std::regex_match(line, match, loss)) {
-        const std::string receivers = match[2];
-        const auto count = 1 + static_cast<std::uint64_t>(std::ranges::count(receivers, ' '));
-        losses += count;
-        faults += count;
+      const bool continues = line.find_first_not_of(' ') >= event_column;
+      is_of_step = continues ? is_of_step
+                             : std::regex_match(line, match, row) &&
+                                   line.find(" crashes") != event_column - 1;
+      if (is_of_step) {
+        if (!continues) steps.push_back(std::stoull(match[2]));
+        const bool shares_line =
+            state_column < line.size() && line.substr(state_column - 2, 2) == "  ";
+        const std::string event = line.substr(0, shares_line ? state_column : line.size());
+        events[steps.back()] += " " + std::string(absl::StripAsciiWhitespace(event));
+        // The row of an operation's result has its input in the state column.
+        if (shares_line && line.substr(state_column).starts_with("on "))
+          events[steps.back()].insert(0, line.substr(state_column));
       } else if (line.starts_with("  !")) {
-        ++faults;
+        ++faults_between_steps;
         crashes += line.find(" crashes") != std::string::npos ? 1U : 0U;
       } else if (std::regex_match(line, gap)) {
         steps_in_gaps += SumOf(line, "([0-9,]+) steps?\\b");
@@ -210,9 +222,30 @@ struct PrintedTimeline {
     }
   }
 
+  std::uint64_t LossesOf(std::uint64_t step) const {
+    static const std::regex loss(
+        "((?:[rc][0-9]+ )+)never gets? (?:it|the duplicate|the original): (?!the sender)");
+    const std::string& text = events.at(step);
+    std::uint64_t losses = 0;
+    for (std::sregex_iterator at(text.begin(), text.end(), loss), end; at != end; ++at)
+      losses += static_cast<std::uint64_t>(std::ranges::count((*at)[1].str(), ' '));
+    return losses;
+  }
+  std::uint64_t Losses() const {
+    std::uint64_t losses = 0;
+    for (const std::uint64_t step : steps) losses += LossesOf(step);
+    return losses;
+  }
+  std::uint64_t Faults() const {
+    static const std::regex timing(", (early|late|delayed|duplicate)\\b");
+    std::uint64_t faults = faults_between_steps + Losses();
+    for (const auto& [step, text] : events) faults += std::regex_search(text, timing) ? 1U : 0U;
+    return faults;
+  }
+
   std::vector<std::uint64_t> steps;
-  std::uint64_t faults = 0;
-  std::uint64_t losses = 0;
+  std::map<std::uint64_t, std::string> events;  // by step
+  std::uint64_t faults_between_steps = 0;
   std::uint64_t crashes = 0;
   std::uint64_t steps_in_gaps = 0;
   std::uint64_t faults_in_gaps = 0;
@@ -230,7 +263,7 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
   int failing = 0;
   std::uint64_t folded = 0;
   std::uint64_t all_losses = 0;
-  for (int seed = 1; seed <= 400 && failing < 3; ++seed) {
+  for (int seed = 1; seed <= 1000 && failing < 3; ++seed) {
     const std::string replay = "replay " + std::to_string(seed) + options;
     const Result brief = Stampede(replay);
     if (brief.code != 1) continue;
@@ -248,12 +281,12 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
       restarts += name.starts_with("boot#") && !name.starts_with("boot#1 ") ? 1U : 0U;
     }
     EXPECT_EQ(whole.steps, steps) << replay;
-    EXPECT_EQ(whole.losses, losses) << replay;
+    EXPECT_EQ(whole.Losses(), losses) << replay;
     EXPECT_GE(whole.crashes, restarts) << replay;
 
     const PrintedTimeline shown(brief.out);
     EXPECT_EQ(shown.steps.size() + shown.counted_steps, steps.size()) << replay;
-    EXPECT_EQ(shown.faults + shown.counted_faults, whole.faults) << replay;
+    EXPECT_EQ(shown.Faults() + shown.counted_faults, whole.Faults()) << replay;
     EXPECT_EQ(shown.crashes, whole.crashes) << replay;
     // Only boots and syncs are left out without a mark at their place.
     EXPECT_GE(shown.steps_in_gaps + shown.routine, shown.counted_steps) << replay;

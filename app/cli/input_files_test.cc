@@ -262,7 +262,8 @@ TEST(FilesSavedOnWindows, AreReadLikeOthers) {
   }
   for (const std::string& text : SavedOnWindows(TextOf(kLogs + "stale-reads-1.log"))) {
     std::ofstream(saved, std::ios::binary) << text;
-    EXPECT_THAT(Stampede("check " + saved).out, HasSubstr("no order explains line 21: INFO"));
+    EXPECT_THAT(Stampede("check " + saved).out,
+                HasSubstr("no order explains line 21: read returned 3"));
   }
 }
 

@@ -61,7 +61,10 @@ TEST_P(OneRun, IsWhatThePrintedCommandsShowAndSave) {
   const Result replayed = Stampede(replay);
   EXPECT_EQ(replayed.code, 1) << replayed.err;
   EXPECT_EQ(HeadOf(replayed.out), HeadOf(hunt.out));
-  EXPECT_EQ(MatchIn(Stampede(CommandAfter("Origin:", hunt.out)).out, "seen after step ([0-9]+)"),
+  const std::string origin = hunt.out.find("which you get without --shrunk") == std::string::npos
+                                 ? CommandAfter("Origin:", hunt.out)
+                                 : std::regex_replace(replay, std::regex(" --shrunk"), "");
+  EXPECT_EQ(MatchIn(Stampede(origin).out, "seen after step ([0-9]+)"),
             MatchIn(hunt.out, "a run of ([0-9]+) steps"));
 
   EXPECT_EQ(Stampede(CommandAfter("Save a test:", hunt.out) + " --name t -o " + folder).code, 0);

@@ -94,7 +94,7 @@ TEST(SameWords, ADefectOfAnotherProtocolIsNamedAsSuch) {
   }
 }
 
-TEST(Help, OfHuntOpensWithThreeExamplesAndTenOptions) {
+TEST(Help, OfHuntOpensWithThreeExamplesAndTwelveOptions) {
   const auto count = [](const std::string& text, const std::string& part) {
     int times = 0;
     for (std::size_t at = 0; (at = text.find(part, at + 1)) != std::string::npos;) ++times;
@@ -102,7 +102,7 @@ TEST(Help, OfHuntOpensWithThreeExamplesAndTenOptions) {
   };
   const std::string help = Stampede("hunt --help").out;
   EXPECT_EQ(count(help, "\n  stampede hunt "), 3);
-  EXPECT_EQ(count(help, "\n  -"), 10);
+  EXPECT_EQ(count(help, "\n  -"), 12);
   const std::string all = Stampede("hunt --help-all").out;
   EXPECT_GT(count(all, "\n  -"), 50);
   EXPECT_THAT(all, testing::HasSubstr("\nFaults:\n  --profile"));

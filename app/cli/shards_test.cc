@@ -219,14 +219,17 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
   EXPECT_EQ(Stampede(hunt + " --allow-known").code, 0) << "all of it is known";
   // Without --keep-going it ends the hunt, as any finding does.
   const std::string first_only = "hunt " + kDefect + "--runs 60 --corpus " + folder + "/kept";
-  EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["known_failing"], 1);
+  const auto entries =
+      std::ranges::distance(std::filesystem::directory_iterator(folder + "/kept/vsr"));
+  EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["known_failing"], entries);
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["runs"], 0);
   EXPECT_THAT(Stampede(first_only).out, HasSubstr("A known finding fails, so the hunt stops"));
   EXPECT_THAT(Stampede(first_only).out, HasSubstr("No new runs were tried."));
   EXPECT_EQ(Stampede(first_only).code, 1);
   EXPECT_EQ(Stampede(first_only + " --exit-zero").code, 0);
   EXPECT_EQ(Stampede(first_only + " --expect-finding").code, 0);
-  EXPECT_THAT(Stampede(first_only + " --format junit").out, HasSubstr("failures=\"1\""));
+  EXPECT_THAT(Stampede(first_only + " --format junit").out,
+              HasSubstr("failures=\"" + std::to_string(entries) + "\""));
 
   // Without the defect nothing of that is its business.
   const Result sound = Stampede("hunt vsr --seed 7 --runs 5 --corpus " + folder + "/kept");

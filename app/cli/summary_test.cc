@@ -9,6 +9,7 @@
 #include "stampede/cli/internal/hunt/one_hunt.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
+#include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "tests/command.h"
 
@@ -98,7 +99,8 @@ class WithAllFeatures final : public ProtocolDriver {
 
  private:
   const ProtocolDriver& real_;
-  const std::vector<LayoutRole> roles_ = {{.name = "cache", .wipes = true}};
+  const std::vector<LayoutRole> roles_ = {
+      {.name = "cache", .wipes = true, .store = StoreKind::kConsistent}};
 };
 
 // How to make a hunt that has a caveat.
@@ -187,6 +189,7 @@ Recipe RecipeOf(CaveatKind kind) {
     case kCannotTell: return {.row = FailureRow::Status::kCannotTell};
     case kNotCompared: return {.row = FailureRow::Status::kNotCompared};
     case kNoLoad:
+    case kStoreFaultsOff:
     case kNoLiars: return {.has_all_features = true};
     case kLiesEnd: return {.edit = HaveFault(FaultKind::kLie), .has_all_features = true};
     case kNoWipe: return {.edit = HaveFault(FaultKind::kRestart), .has_all_features = true};
@@ -211,6 +214,7 @@ Result HuntInto(const std::string& folder, const std::string& format, const Reci
   hunt.chosen->runs = std::make_unique<EditedRuns>(std::move(hunt.chosen->runs), recipe.edit);
   const WithAllFeatures with_all(*hunt.chosen->protocol);
   if (recipe.has_all_features) hunt.chosen->protocol = &with_all;
+  hunt.possible_faults = PossibleFaults(*hunt.chosen->runs);
   hunt.out = folder;
   hunt.format = format;
   hunt.seed = hunt.plan.seed = 1;

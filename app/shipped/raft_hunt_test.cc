@@ -177,11 +177,25 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
                            return name;
                          });
 
+// Only a read that a deposed leader gets at once shows these. Without `current-reads`, the read
+// must also have the key of a write that the new leader has acknowledged.
+TEST(RaftHunt, WalksReadFromADeposedLeader) {
+  const auto violated = [](raft::Defect defect, std::string_view disabled, std::uint64_t runs) {
+    RaftInvariants invariants;
+    invariants.Disable(disabled);
+    const HuntResult result = HuntRaft<Raft>(13, runs, defect, {}, invariants);
+    return result.findings.empty() ? "" : result.findings[0].outcome.violation->invariant;
+  };
+  EXPECT_EQ(violated(raft::Defect::kLearnersConfirmReads, "", 1'500), "current-reads");
+  EXPECT_EQ(violated(raft::Defect::kLearnersConfirmReads, "current-reads", 6'000),
+            "linearizability");
+}
+
 // See protocols/vsr_hunt_test.cc.
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 15517595375058399996u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 7943803463430683049u);
+  EXPECT_EQ(worker.Run(1).fingerprint, 7485322985172277475u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 9813799627018176987u);
 }
 
 }  // namespace

@@ -118,8 +118,8 @@ TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
   // While a link stays cut, and while a replica stays slow, for good: each waited for ever.
   const std::pair<vsr::Defect, std::uint64_t> found[] = {
       {vsr::Defect::kUnheardPrimaryStays, 12513471949657600639u},
-      {vsr::Defect::kMissedViewWaits, 16032861977360701469u},
-      {vsr::Defect::kRenewsEpochQuestion, 3036673965355592874u},
+      {vsr::Defect::kMissedViewWaits, 7718u},
+      {vsr::Defect::kRenewsEpochQuestion, 2418191675308545259u},
   };
   for (const auto& [defect, seed] : found) {
     HuntSettings<Vsr> settings;
@@ -307,10 +307,10 @@ TEST(Determinism, AWorldThatServedOtherRunsGivesTheSameOnes) {
 // what runs do (a rule of the protocol, a draw of the swarm) alters these values and says so.
 TEST(Determinism, GoldenFingerprints) {
   SwarmWorker<Vsr, VsrInvariants> worker({}, VsrInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 3775547773135480134u);
+  EXPECT_EQ(worker.Run(1).fingerprint, 15320410661366710618u);
   EXPECT_EQ(worker.Run(2).fingerprint, 7033322118082030267u);
   EXPECT_EQ(worker.Run(18446744073709551615u).fingerprint, 9654351895873485836u);
-  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 815936373991477494u);
+  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 15279269392291595124u);
 }
 
 }  // namespace

@@ -48,10 +48,9 @@ TEST(CheckMain, AHistoryThatFitsIsOk) {
 TEST(CheckMain, AViolationIsExplained) {
   const Result result = Semaphores({Example("bad.jsonl")});
   EXPECT_EQ(result.code, 1);
-  EXPECT_THAT(
-      result.out,
-      AllOf(HasSubstr("no order explains line 6"), HasSubstr("acquire 1 -> true   <- fits nowhere"),
-            HasSubstr("The values could then have been:\n    the object: 0\n")));
+  EXPECT_THAT(result.out, AllOf(HasSubstr("no order explains line 6"),
+                                HasSubstr("acquire 1 -> true   <- fits nowhere"),
+                                HasSubstr("the value must be 0\n")));
   const Result json = Semaphores({Example("bad.jsonl"), "--output", "json"});
   EXPECT_EQ(json.code, 1);
   EXPECT_THAT(json.out, AllOf(HasSubstr("\"model\":\"semaphore\""), HasSubstr("\"line\":6")));

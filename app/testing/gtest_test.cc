@@ -122,7 +122,7 @@ TEST(ExpectSurvives, ShowsTheShrunkScenarioItsFilesAndHowToReplayIt) {
   const auto verdict = HuntOfABadRing();
   EXPECT_FALSE(verdict.passed);
   EXPECT_THAT(verdict.message, HasSubstr(" broke the rule that a token is passed on once"));
-  EXPECT_THAT(verdict.message, HasSubstr("A scenario that fails like this (the shortest found):"));
+  EXPECT_THAT(verdict.message, HasSubstr(" (the shortest found). --whole prints it."));
   EXPECT_THAT(verdict.message, ContainsRegex("Scenario: .*/stampede-findings/ring-[0-9]+.json"));
   EXPECT_THAT(verdict.message, ContainsRegex("Replay it: .*STAMPEDE_SEED=[0-9]+ ctest -R "
                                              "'\\^Ring.Holds\\$' --output-on-failure"));

@@ -62,7 +62,7 @@ HuntDescription DescriptionOf(const ProtocolDriver& protocol, const HuntOptions&
 void Judge(const HuntSummary& summary, HuntReport& report) {
   const internal::Verdict verdict = internal::VerdictOn(summary);
   report.exit_code = verdict.code;
-  report.never_reached = NeverCameUp(summary.required(), summary.state.counts.named);
+  report.never_reached = NeverCameUp(summary.required(), CoveredTotals(summary.state.counts));
   for (const internal::Caveat& caveat : verdict.caveats) {
     if (caveat.code == internal::kNothingFound)
       report.warnings += internal::ShowCaveats({&caveat, 1});

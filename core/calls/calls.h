@@ -8,6 +8,8 @@
 //   self.calls.Start(boot);                                             // in OnStart
 //   if (auto done = self.calls.OnReply(reply, out)) Continue(*done);    // in OnMessage
 //   if (auto done = self.calls.OnTimer(timer, out)) Continue(*done);    // in OnTimer
+//
+// A node may have several Calls objects. It forwards each CallTimer to all of them.
 #ifndef STAMPEDE_CORE_CALLS_CALLS_H_
 #define STAMPEDE_CORE_CALLS_CALLS_H_
 
@@ -34,12 +36,12 @@ namespace stampede {
 // No two attempts of one node have the same id, even across its restarts.
 struct CallId {
   std::uint32_t start = 0;    // the caller's incarnation
-  std::uint32_t number = 0;   // from 1 in each incarnation
+  std::uint32_t number = 0;   // in each incarnation: from 1, for the node's first Calls object
   std::uint32_t attempt = 0;  // from 1
   STAMPEDE_FIELDS(CallId, start, number, attempt)
 
-  // Equal for the attempts of one call, and higher for each later call. A callee that must execute
-  // a call only once remembers it with the caller's NodeId.
+  // Equal for the attempts of one call, and higher for each later call of the same Calls object. A
+  // callee that must execute a call only once remembers it with the caller's NodeId.
   std::uint64_t serial() const { return std::uint64_t{start} << 32 | number; }
 };
 
@@ -72,8 +74,8 @@ struct RetryPolicy {
   STAMPEDE_FIELDS(RetryPolicy, attempts, timeout, backoff)
 };
 
-// The calls of one node. Request is a message type or a variant of several. Purpose is a field type
-// that says how to continue when a call ends. A node with a timer for calls has one such object.
+// Calls of one node. Request is a message type or a variant of several. Purpose is a field type
+// that says how to continue when a call ends.
 template <class Request, class Reply, class Purpose = std::monostate>
 class Calls {
  public:
@@ -87,9 +89,12 @@ class Calls {
     Purpose purpose;
   };
 
+  // The objects of a node get disjoint ranges of numbers, in the order in which they are started.
+  // So they share no timer and no id. REQUIRES: all get the same `boot`, and not copies of it.
   template <class P>
   void Start(const Boot<P>& boot) {
-    last_call_ = CallId{.start = boot.incarnation};
+    if (boot.started_calls > 0 && last_call_ == CallId{.start = boot.incarnation}) return;
+    last_call_ = CallId{.start = boot.incarnation, .number = StartOfRange(boot.started_calls++)};
   }
 
   template <class P>
@@ -147,6 +152,13 @@ class Calls {
   };
   using Place = typename std::vector<Pending>::iterator;
 
+  // Reverses the bits, so that each further object halves one of the largest ranges.
+  static std::uint32_t StartOfRange(std::uint32_t object) {
+    std::uint32_t start = 0;
+    for (std::uint32_t half = 1u << 31; object != 0; object /= 2, half /= 2)
+      start += object % 2 * half;
+    return start;
+  }
   static Duration Scaled(Duration span, CallId id) {
     return span * (std::int64_t{1} << std::min(id.attempt - 1, 3u));
   }

@@ -8,6 +8,7 @@
 #include "stampede/core/calls/test_caller.h"
 #include "stampede/core/field_type.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/protocol.h"
 
 namespace stampede {
 namespace {
@@ -49,6 +50,41 @@ TEST_F(CallsTest, IgnoresAReplyToAnEarlierIncarnation) {
   EXPECT_LT(Attempts()[0].serial(), Attempts()[1].serial());
   EXPECT_FALSE(Reply(Attempts()[0], StoreStatus::kOk).has_value());
   EXPECT_TRUE(Reply(Attempts()[1], StoreStatus::kOk).has_value());
+}
+
+TEST_F(CallsTest, TheObjectsOfANodeShareNoTimerAndNoId) {
+  const Boot<TestCaller> boot;
+  std::vector<StoreCalls> objects(5);
+  for (StoreCalls& object : objects) {
+    object.Start(boot);
+    object.Send(TestCaller::kStore, TestCaller::Store::GetObject{"k"}, 7, out_);
+  }
+  const std::vector<CallId> ids = Attempts();
+  EXPECT_EQ(ids[0].number, 1U);  // as in stored scenarios
+  for (std::size_t call = 0; call < ids.size(); ++call) {
+    for (std::size_t object = 0; object < objects.size(); ++object) {
+      StoreCalls copy = objects[object];
+      out_.Clear();
+      copy.OnTimer({ids[call].number}, out_);
+      EXPECT_EQ(out_.Sends(), call == object);
+      EXPECT_EQ(copy.OnReply({.call = ids[call]}, out_).has_value(), call == object);
+    }
+  }
+}
+
+struct StartsCalls : TestCaller {
+  using Replica = StoreCalls;
+  static void Step(const Context<StartsCalls>&, Replica& self, const Input<StartsCalls>& input,
+                   Effects<StartsCalls>&) {
+    self.Start(std::get<Boot<StartsCalls>>(input.event));
+  }
+};
+
+TEST(Calls, TheSameBootGivesTheSameState) {
+  const Cluster<StartsCalls> cluster;
+  const Context<StartsCalls> context(cluster, TestCaller::kCaller);
+  const Input<StartsCalls> input{};
+  EXPECT_EQ(Next(context, StoreCalls(), input).first, Next(context, StoreCalls(), input).first);
 }
 
 TEST_F(CallsTest, FailsAnAssertionWithoutStart) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -24,6 +25,7 @@
 namespace stampede {
 
 // The store never crashes. Like any node, it may be slow, paused or cut off until the run heals.
+// StoreKind::kS3 lets it do all that S3 does.
 constexpr LayoutRole ObjectStoreRole(std::string_view name = "store",
                                      StoreKind kind = StoreKind::kConsistent) {
   return {.name = name, .crashes = 0, .restarts = false, .store = kind};
@@ -49,9 +51,10 @@ enum class StoreStatus : std::uint8_t {
   kPreconditionFailed,  // 412
   kInternalError,       // 500: the call may have taken effect
   kSlowDown,            // 503: it has not
+  kConflict,            // 409: a conditional put has met a concurrent write, and has no effect
 };
 constexpr auto EnumNames(StoreStatus) {
-  return Names("ok", "not-found", "precondition-failed", "internal-error", "slow-down");
+  return Names("ok", "not-found", "precondition-failed", "internal-error", "slow-down", "conflict");
 }
 
 // A request to the store. It goes over HTTP, so only a retry repeats it: the network never does.
@@ -71,6 +74,7 @@ struct ObjectStore {
   };
   struct PutObject {
     static constexpr bool kIsStoreRequest = true;
+    static constexpr bool kIsStoreWrite = true;
     std::string key;
     Value value;
     bool if_absent = false;             // If-None-Match: *
@@ -81,6 +85,7 @@ struct ObjectStore {
   // Succeeds also if there is no such object.
   struct DeleteObject {
     static constexpr bool kIsStoreRequest = true;
+    static constexpr bool kIsStoreWrite = true;
     std::string key;
     CallId call = {};
     STAMPEDE_FIELDS(DeleteObject, key, call)
@@ -100,11 +105,17 @@ struct ObjectStore {
     std::optional<Value> value = {};     // of a get
     std::optional<ETag> etag = {};       // of a get or a put
     std::vector<std::string> keys = {};  // of a list
-    bool truncated = false;              // there are more keys, after the last of these
+    bool truncated = false;              // more keys may follow: see NextPage()
     CallId call = {};
     STAMPEDE_FIELDS(StoreReply, status, value, etag, keys, truncated, call)
 
     bool ok() const { return status == StoreStatus::kOk; }
+    // The request for the rest of the list that this page answers; none after the last page. It
+    // stands for S3's continuation token, so it also works for an empty page.
+    std::optional<ListObjects> NextPage(const ListObjects& list) const {
+      if (!truncated) return std::nullopt;
+      return ListObjects{list.prefix, keys.empty() ? list.after : keys.back()};
+    }
     CallError error() const {
       if (status == StoreStatus::kSlowDown) return CallError::kRejected;
       return status == StoreStatus::kInternalError ? CallError::kUnknown : CallError::kNone;
@@ -152,10 +163,27 @@ struct ObjectStore {
         return fail(internal::FaultHit::kStoreThrottling, StoreStatus::kSlowDown);
       if (faults.errors_before)
         return fail(internal::FaultHit::kStoreErrorBefore, StoreStatus::kInternalError);
+      if constexpr (std::is_same_v<M, PutObject>) {
+        if (faults.conflicts && (request.if_absent || request.if_match.has_value()))
+          return fail(internal::FaultHit::kStoreConflict, StoreStatus::kConflict);
+      }
       StoreReply reply = Execute(request);
       if (faults.errors_after)
         return fail(internal::FaultHit::kStoreErrorAfter, StoreStatus::kInternalError);
+      if constexpr (std::is_same_v<M, ListObjects>) CutPage(faults, request, reply);
       return reply;
+    }
+
+    // A store that skips deleted keys may end a page before it knows whether another key follows.
+    static void CutPage(const StoreFaults& faults, const ListObjects& list, StoreReply& page) {
+      if (faults.empty_pages) {
+        internal::ReportHitInStep(internal::FaultHit::kStoreEmptyPage);
+        page = {.truncated = true};
+      } else if (faults.short_pages && page.keys.size() > 1) {
+        internal::ReportHitInStep(internal::FaultHit::kStoreShortPage);
+        page.keys.resize(1 + Fingerprint(list) % (page.keys.size() - 1));
+        page.truncated = true;
+      }
     }
 
     StoreReply Execute(const GetObject& get) const {

@@ -105,7 +105,8 @@ TEST_F(ObjectStoreTest, AgreesWithAModelOnGeneratedCalls) {
   };
   for (int call = 0; call < 20'000; ++call) {
     const std::string key = text(1 + below(3));
-    const StoreFaults faults = {below(12) == 0, below(12) == 0, below(12) == 0};
+    StoreFaults faults = {below(12) == 0, below(12) == 0, below(12) == 0};
+    faults.conflicts = below(12) == 0;
     BucketModel after = model;
     StoreStatus expected = StoreStatus::kOk;
     Bucket::StoreReply reply;
@@ -129,7 +130,10 @@ TEST_F(ObjectStoreTest, AgreesWithAModelOnGeneratedCalls) {
       std::optional<int> holds;
       if (verb == 4) put.if_match = tags[static_cast<std::size_t>(holds.emplace(below(3)))];
       reply = Ask(put, faults);
-      expected = after.Put(key, put.value, put.if_absent, holds);
+      const bool conflicts = faults.conflicts && verb != 5;
+      expected =
+          conflicts ? StoreStatus::kConflict : after.Put(key, put.value, put.if_absent, holds);
+      faults.errors_after &= !conflicts;
     }
     if (faults.errors_before || faults.errors_after) expected = StoreStatus::kInternalError;
     if (faults.throttling) expected = StoreStatus::kSlowDown;
@@ -139,6 +143,23 @@ TEST_F(ObjectStoreTest, AgreesWithAModelOnGeneratedCalls) {
   }
   EXPECT_EQ(seen.size(), EnumCount<StoreStatus>());
   EXPECT_GT(longest_list, 12u);
+}
+
+TEST_F(ObjectStoreTest, NextPageGetsEveryKeyOnceFromShortAndEmptyPages) {
+  const std::vector<std::string> all = {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j"};
+  for (const std::string& key : all) Ask(Bucket::PutObject{key, 1});
+  std::vector<std::string> keys;
+  std::set<std::size_t> sizes;  // of truncated pages
+  std::optional<Bucket::ListObjects> list = Bucket::ListObjects{};
+  for (int number = 0; list.has_value(); ++number) {
+    const Bucket::StoreReply page =
+        Ask(*list, {.short_pages = true, .empty_pages = number % 2 == 1});
+    keys.insert(keys.end(), page.keys.begin(), page.keys.end());
+    if (page.truncated) sizes.insert(page.keys.size());
+    list = page.NextPage(*list);
+  }
+  EXPECT_EQ(keys, all);
+  EXPECT_EQ(sizes, (std::set<std::size_t>{0, 1, 2}));
 }
 
 TEST_F(ObjectStoreTest, AStaleListMissesWhatHasChangedSinceTheFaultBegan) {

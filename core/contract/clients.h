@@ -11,7 +11,8 @@
 //     (Invoke::number, Effects::Return). Each run draws its own limit up to this. Default: 1.
 // static Operation DrawOperation(const Cluster<P>&, std::uint64_t key, std::uint16_t client,
 //                                std::uint64_t index)
-//     The index-th operation (from 1) of a client, a function of its arguments.
+//     The index-th operation (from 1) of a client, a function of its arguments. `key` may differ
+//     between the calls of one run, when the simulator draws until it gets a read or a retry.
 // enum class OperationKind, with EnumNames, and static Operation DrawOperation(const Cluster<P>&,
 //     std::uint64_t key, std::uint16_t client, std::uint64_t index, OperationKind kind)
 //     Draws an operation of the given kind. If P has only this overload, each run draws its own mix

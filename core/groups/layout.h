@@ -34,8 +34,14 @@ struct GroupSizeRange {
   int most;
 };
 
-// Whether a role is an object store (core/calls/object_store.h), and what its lists promise.
-enum class StoreKind : std::uint8_t { kNone, kConsistent, kStaleLists };
+// Whether a role is an object store (core/calls/object_store.h), and what it promises.
+enum class StoreKind : std::uint8_t {
+  kNone,
+  kConsistent,  // only the last page of a list is short, and writes never conflict
+  kStaleLists,  // the same, but lists may be stale
+  kS3,          // any page may be short or empty, and concurrent conditional writes may conflict
+  kS3WithStaleLists,
+};
 
 // The groups of rows with the same name are numbered together, so that they can differ.
 struct LayoutRole {

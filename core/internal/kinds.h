@@ -55,6 +55,14 @@ inline constexpr bool kIsArray = false;
 template <class T, std::size_t kSize>
 inline constexpr bool kIsArray<std::array<T, kSize>> = true;
 
+// False for a class that derives from SharedLog, which has its own forms.
+template <class Entry>
+class SharedLog;
+template <class T>
+inline constexpr bool kIsSharedLog = false;
+template <class Entry>
+inline constexpr bool kIsSharedLog<SharedLog<Entry>> = true;
+
 template <class T>
 concept TextLike = std::same_as<T, std::string> || std::same_as<T, std::string_view>;
 

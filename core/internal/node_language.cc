@@ -7,7 +7,18 @@ namespace {
 
 NodeLanguage language_of_nodes = NodeLanguage::kCpp;
 
+std::string PlaceOfAnswer(const std::string& key) {
+  const bool is_c = language_of_nodes == NodeLanguage::kCLibrary;
+  const std::string answer = key == "faults"                         ? "lasting_faults"
+                             : key == "timeout"                      ? "timeout_ms"
+                             : key == "progress" || key == "defects" ? key
+                                                                     : "";
+  if (answer.empty()) return is_c ? "config.h" : "build.rs";
+  return is_c ? "STAMPEDE_" + absl::AsciiStrToUpper(answer) : "`" + answer + "` of build.rs";
+}
+
 std::string PlaceOfKey(std::string key) {
+  if (NodesAreLibrary()) return PlaceOfAnswer(key);
   if (language_of_nodes == NodeLanguage::kPython) return "serve(" + key + "=...)";
   if (language_of_nodes != NodeLanguage::kGo) return "`" + key + "` in the hello or cluster file";
   key[0] = absl::ascii_toupper(static_cast<unsigned char>(key[0]));
@@ -18,6 +29,14 @@ std::string PlaceOfKey(std::string key) {
 
 NodeLanguage LanguageOfNodes() {
   return language_of_nodes;
+}
+
+bool NodesAreExternal() {
+  return language_of_nodes > NodeLanguage::kCpp && language_of_nodes <= NodeLanguage::kOther;
+}
+
+bool NodesAreLibrary() {
+  return language_of_nodes > NodeLanguage::kOther;
 }
 
 void SetLanguageOfNodes(NodeLanguage language) {

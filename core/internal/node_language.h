@@ -8,10 +8,13 @@
 
 namespace stampede::internal {
 
-// All but kCpp are of a program that --node names.
-enum class NodeLanguage : std::uint8_t { kCpp, kPython, kGo, kOther };
+// Hunt directories store these numbers. The libraries are those of `stampede new --library`.
+enum class NodeLanguage : std::uint8_t { kCpp, kPython, kGo, kOther, kCLibrary, kRustLibrary };
 
 NodeLanguage LanguageOfNodes();
+// Whether they are a program that --node or a cluster file names.
+bool NodesAreExternal();
+bool NodesAreLibrary();
 // Call it before any run.
 void SetLanguageOfNodes(NodeLanguage language);
 // `build` is that of the program's hello.

@@ -84,6 +84,8 @@ auto RequestOf(const ClientOf<P>& client, OperationNumber number) {
 // One step of a replica or a client.
 template <class P, class Node>
 void StepNode(const Context<P>& context, Node& self, const Input<P>& input, Effects<P>& out) {
+  // The same input may be given to several copies of a node.
+  if (const auto* boot = std::get_if<Boot<P>>(&input.event)) boot->started_calls = 0;
   if constexpr (internal::StepsNode<P, Node>) {
     P::Step(context, self, input, out);
   } else if constexpr (internal::HandlesInputs<P, Node>) {

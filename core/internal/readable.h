@@ -38,6 +38,8 @@ constexpr bool IsReadable() {
     return true;
   } else if constexpr (requires { typename T::ReadFrom; }) {
     return IsReadable<typename T::ReadFrom, Owners...>();
+  } else if constexpr (kIsSharedLog<T>) {
+    return IsReadable<typename T::value_type, Owners...>();
   } else if constexpr (
       !HasDefault<T> || !std::is_move_assignable_v<T> ||
       requires(const T& value) { value.AsData(); } ||

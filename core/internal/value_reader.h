@@ -13,6 +13,7 @@
 #include <type_traits>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -139,6 +140,11 @@ template <class T>
     typename T::ReadFrom data;
     ReadValue(in, data);
     value.Assign(data);
+  } else if constexpr (kIsSharedLog<T>) {
+    std::vector<typename T::value_type> entries;
+    ReadValue(in, entries);
+    value = {};
+    for (const auto& entry : entries) value.Append(entry);
   } else if constexpr (kIsOptional<T>) {
     value.reset();
     if (!in.IsNull()) ReadValue(in, EmplaceDefault(value));

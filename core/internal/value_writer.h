@@ -194,6 +194,9 @@ template <class T>
   } else if constexpr (requires { value.AsData(); }) {
     WriteOwnDigest(out, value);
     WriteValue(out, value.AsData());
+  } else if constexpr (kIsSharedLog<T>) {
+    WriteOwnDigest(out, value);
+    WriteValue(out, value.Abridged());
   } else if constexpr (NamedEnum<T>) {
     static constexpr auto kNames = EnumNames(T{});
     out.Enumerator(kNames, EnumName(value));

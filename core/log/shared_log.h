@@ -15,21 +15,30 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/check.h"
+#include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/ref.h"
+#include "stampede/core/show.h"
 
 namespace stampede {
 
 // Positions count from 1, as op-numbers do; 0 is before the first entry. Entry must be default
 // constructible, copyable and have a fingerprint. Not for use from several threads at once, copies
 // included (see ref.h).
+//
+// It is a field type (fields.h). Its text and JSON have its latest entries, and conditions compare
+// all of them. A scenario gives it as a list.
 template <class Entry>
 class SharedLog {
  public:
+  using value_type = Entry;
+
   // Includes dropped entries.
   std::uint64_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
@@ -128,6 +137,21 @@ class SharedLog {
     hasher.Add(dropped_);
     hasher.Add(chain());
   }
+
+  struct AbridgedLog {
+    std::uint64_t size = 0;
+    std::uint64_t dropped = 0;
+    std::vector<Entry> latest;
+    STAMPEDE_FIELDS(AbridgedLog, size, dropped, latest)
+  };
+  AbridgedLog Abridged() const {
+    constexpr std::uint64_t kMaxShown = 16;
+    AbridgedLog abridged{size_, dropped_, {}};
+    for (std::uint64_t at = size_ - std::min(kMaxShown, size_ - dropped_) + 1; at <= size_; ++at)
+      abridged.latest.push_back(At(at));
+    return abridged;
+  }
+  std::string ToString() const { return Show(Abridged()).substr(AbridgedLog::kTypeName.size()); }
 
  private:
   static constexpr std::size_t kChunkSize = 32;

@@ -2,9 +2,14 @@
 
 #include <algorithm>
 #include <gtest/gtest.h>
+#include <string>
 #include <vector>
 
+#include "stampede/core/disk.h"
+#include "stampede/core/field_type.h"
+#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/kv/service.h"
 
 namespace stampede {
 namespace {
@@ -111,6 +116,27 @@ TEST(SharedLog, BehavesAsAVectorOfEntriesWould) {
       ASSERT_EQ(logs[i] == logs[j], model == models[j]);
     }
   }
+}
+
+// The containers of docs/API.md.
+static_assert(FieldType<SharedLog<int>> && FieldType<DiskLog<int>> &&
+              FieldType<SharedMap<int, SharedLog<int>>> && FieldType<ServiceHandle>);
+
+TEST(SharedLog, HasTheFormsOfADiskLog) {
+  SharedLog<int> log;
+  DiskLog<int> on_disk;
+  ASSERT_TRUE(FromJson(Json::array({4, 5}), log).ok());
+  ASSERT_TRUE(FromJson(Json::array({4, 5}), on_disk).ok());
+  EXPECT_EQ(Show(log), "{size 2, dropped 0, latest [4, 5]}");
+  EXPECT_EQ(Show(on_disk), Show(log));
+  EXPECT_EQ(ToJson(on_disk), ToJson(log));
+}
+
+TEST(SharedLog, ADerivedLogKeepsItsOwnForms) {
+  struct Named : SharedLog<int> {
+    std::string ToString() const { return "mine"; }
+  };
+  EXPECT_EQ(ToJson(Named()), "mine");
 }
 
 TEST(SharedLog, ALongLogIsReleasedWithoutDeepRecursion) {

@@ -20,10 +20,14 @@ enum class Guarantee : std::uint8_t {
   kTermsRestartWithEpochs,  // as in Viewstamped Replication
   kLoneRequests,            // a node that responds needs no further request to do so
   kEveryNodeResponds,       // each member responds to a lone request, if only to refuse it
+  kConvergesWhenIdle,       // replicas converge without a further request
+  kCommitsConverge,         // `committed` converges even if the states already agree
+  kAppliesOnce,             // a command that was proposed once is in the log once
 };
 constexpr auto EnumNames(Guarantee) {
   return Names("monotonic-terms", "stable-votes", "finishes-recovery", "terms-span-epochs",
-               "terms-restart-with-epochs", "lone-requests", "every-node-responds");
+               "terms-restart-with-epochs", "lone-requests", "every-node-responds",
+               "converges-when-idle", "commits-converge", "applies-once");
 }
 
 class Guarantees {
@@ -76,6 +80,9 @@ struct GuaranteeUse {
   Guarantees off;  // they would have been checked if they were declared
   // Two nodes led one term in different epochs, and nothing says whether that is allowed.
   bool shares_term = false;
+  // The run ended with equal states and unequal `committed`, and nothing says that is wrong.
+  bool has_unequal_commits = false;
+  bool has_applied_twice = false;  // and nothing says that is wrong
 
   // The run had something that the guarantee is about.
   void Applies(Guarantee one, Guarantees declared) { (declared.Has(one) ? checked : off).Add(one); }

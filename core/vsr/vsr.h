@@ -27,7 +27,8 @@ struct Vsr {
   static constexpr std::string_view kName = "vsr";
   static constexpr std::string_view kTitle = "Viewstamped Replication";
   static constexpr std::uint32_t kBehaviour = 1;
-  static constexpr Guarantees kGuarantees = {Guarantee::kTermsRestartWithEpochs};
+  static constexpr Guarantees kGuarantees = {Guarantee::kTermsRestartWithEpochs,
+                                             Guarantee::kConvergesWhenIdle};
 
   // The marks that the progress line counts.
   static constexpr std::array<std::pair<vsr::Mark, std::string_view>, 2> kHighlights = {

@@ -59,10 +59,11 @@ constexpr auto EnumNames(Defect) {
 struct Lsm : harness::WithWorkload<Lsm> {
   static constexpr harness::WorkloadSpec kWorkload = {.kind = harness::WorkloadKind::kKv,
                                                       .at_most_once = true};
-  static constexpr stampede::LayoutRole kLayout[] = {{.name = "writer", .size = 2, .crashes = 1},
-                                                     {.name = "compactor", .crashes = 1},
-                                                     {.name = "collector", .crashes = 1},
-                                                     stampede::ObjectStoreRole()};
+  static constexpr stampede::LayoutRole kLayout[] = {
+      {.name = "writer", .size = 2, .crashes = 1},
+      {.name = "compactor", .crashes = 1},
+      {.name = "collector", .crashes = 1},
+      stampede::ObjectStoreRole("store", stampede::StoreKind::kS3)};
   struct Config {
     stampede::DefectSet<Defect> defect;
     STAMPEDE_FIELDS(Config, defect)

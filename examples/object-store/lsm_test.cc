@@ -25,8 +25,8 @@ TEST(Lsm, TwoDefectsArePlantedAtOnce) {
 }
 TEST(Lsm, AFaultOfTheStoreOccursAtItsRateAndNeverIfItIsOff) {
   using enum stampede::FaultKind;
-  for (const auto kind :
-       {kStoreErrorsBefore, kStoreErrorsAfter, kStoreThrottling, kStoreStaleLists}) {
+  for (const auto kind : {kStoreErrorsBefore, kStoreErrorsAfter, kStoreThrottling, kStoreStaleLists,
+                          kStoreShortPages, kStoreEmptyPages, kStoreConflicts}) {
     const auto runs_with_it = [&](const stampede::HuntOptions& options) {
       const auto hunt = stampede::Hunt<Lsm>(options);
       EXPECT_TRUE(hunt.ok());

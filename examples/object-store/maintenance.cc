@@ -69,10 +69,11 @@ void Lsm::OnTimer(const Context& context, Collector& self, const Tick&, Effects&
 void Lsm::Continue(const Context& context, Collector& self, const Done& done, Effects& out) {
   if (!Says(done, kOk) || done.purpose == For::kCommit) return;
   TakeManifest(self, done);
-  const std::vector<std::string>& keys = done.reply->keys;
-  if (done.purpose == For::kManifest || done.reply->truncated)
-    Call(context, self, Store::ListObjects{"", keys.empty() ? "" : keys.back()}, For::kList, out);
-  for (const std::string& key : keys) {
+  if (done.purpose == For::kManifest)
+    return Call(context, self, Store::ListObjects{}, For::kList, out);
+  if (const auto next = done.reply->NextPage(std::get<Store::ListObjects>(done.request)))
+    Call(context, self, *next, For::kList, out);
+  for (const std::string& key : done.reply->keys) {
     const bool is_garbage = key.starts_with("wal/")
                                 ? NumberIn(key) < self.manifest.flushed
                                 : key.starts_with("table/") &&

@@ -116,8 +116,8 @@ struct WriterStep {
     if (self.epoch != 0) SayAlive();
     if (done.purpose == For::kList) {
       if (!reply.keys.empty()) self.slot = NumberIn(reply.keys.back());
-      return reply.truncated ? Call(Store::ListObjects{"wal/", reply.keys.back()}, For::kList)
-                             : ReadManifest();
+      const auto next = reply.NextPage(std::get<Store::ListObjects>(done.request));
+      return next.has_value() ? Call(*next, For::kList) : ReadManifest();
     }
     if (done.purpose == For::kManifest && self.epoch == 0) {
       // Since the list, the old writer may have flushed, and its slots may be free again.

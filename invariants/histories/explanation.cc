@@ -157,24 +157,27 @@ std::string AtLine(const ExplainedOperation& operation) {
 // `rule` is the rule that the answer breaks, or "" if a search has decided.
 void AddSentences(const ObjectFinding& finding, const std::string& rule, Explanation& explanation) {
   const ExplainedOperation& misfit = explanation.operations[explanation.misfit];
-  std::string sentence = "The answer" + AtLine(misfit) + ", " + Begun(misfit.text) + " -> " +
-                         Begun(misfit.answer) + ", is impossible: ";
+  const std::vector<std::string>& states = finding.finals.states;
+  std::string reason = "after the earlier operations, it would have been another one";
+  std::string expected;
   if (!rule.empty()) {
-    sentence += Begun(rule);
+    reason = Begun(rule);
   } else if (explanation.conflict.size() == 1) {
-    sentence += "no order gives it, whatever the other answers were";
-  } else {
-    sentence += "after the earlier operations, ";
-    const std::vector<std::string>& states = finding.finals.states;
-    if (!explanation.could.empty()) {
-      sentence += "it would have been " + internal::ListOf(Begun(explanation.could), " or ");
-    } else if (finding.finals.complete && !states.empty() && states.size() <= 4) {
-      sentence += "the value must be " + internal::ListOf(Begun(states), " or ");
-    } else {
-      sentence += "it would have been another one";
-    }
+    reason = "no order gives it, whatever the other answers were";
+  } else if (!explanation.could.empty()) {
+    expected = internal::ListOf(Begun(explanation.could), " or ");
+    if (explanation.could.size() > 1 &&
+        (!finding.finals.complete || states.size() > explanation.could.size()))
+      expected.insert(0, "for example ");
+    reason = "after the earlier operations, it would have been " + expected;
+  } else if (finding.finals.complete && !states.empty() && states.size() <= 4) {
+    reason = "after the earlier operations, the value must be " +
+             internal::ListOf(Begun(states), " or ");
   }
-  explanation.why.push_back(sentence + ".");
+  explanation.why.push_back("The answer" + AtLine(misfit) + ", " + Begun(misfit.text) + " -> " +
+                            Begun(misfit.answer) + ", is impossible: " + reason + ".");
+  explanation.headline = Begun(misfit.text) + " returned " + Begun(misfit.answer) +
+                         (expected.empty() ? "; " + reason : ", expected " + expected);
   if (explanation.conflict.size() < 2) return;
   std::vector<std::string> lines;
   for (const std::uint32_t index : explanation.conflict) {
@@ -420,7 +423,7 @@ Explanation ExplainLevel(const RecordedHistory& recorded, const LevelFinding& fi
   return explanation;
 }
 
-std::string DrawOperations(const Explanation& explanation) {
+std::string DrawOperations(const Explanation& explanation, const std::string& place) {
   // Draw the contradicting operations, plus the last ones invoked before the misfit's answer.
   std::set<std::uint32_t> drawn(explanation.conflict.begin(), explanation.conflict.end());
   drawn.insert(explanation.misfit);
@@ -456,8 +459,12 @@ std::string DrawOperations(const Explanation& explanation) {
                                std::string(std::min<std::size_t>(widest, 20) -
                                                std::min<std::size_t>(operation.client.size(), 20),
                                            ' ');
+    const bool conflicts =
+        operation.end_line != 0 && std::ranges::count(explanation.conflict, i) > 0;
+    const std::string mark =
+        conflicts ? "   (" + place + " " + std::to_string(operation.end_line) + ")" : "";
     picture += "    " + client + "  " + bar + "  " + operation.text + " -> " + operation.answer +
-               (i == explanation.misfit ? "   <- fits nowhere" : "") + "\n";
+               (i == explanation.misfit ? "   <- fits nowhere" : mark) + "\n";
   }
   return picture;
 }

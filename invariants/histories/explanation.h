@@ -40,6 +40,7 @@ struct Explanation {
   std::vector<std::string> why;         // the explanation in sentences
   std::vector<std::string> could;       // other answers that would be valid; may be incomplete
   std::vector<std::uint32_t> conflict;  // operations whose answers contradict each other
+  std::string headline = {};            // "read returned 1, expected 2"; only of Explain()
 };
 
 // Explains the violation in `finding`. `conflict` holds the event numbers of contradicting answers,
@@ -57,7 +58,8 @@ Explanation ExplainLevel(const RecordedHistory& recorded, const consistency::Lev
 // Draws the most relevant operations as bars on a common time line:
 //   client 0  |--|     write 1 -> ok
 //   client 1     |--|  read -> 2   <- fits nowhere
-std::string DrawOperations(const Explanation& explanation);
+// `place` is the word for the numbers of the file's parts.
+std::string DrawOperations(const Explanation& explanation, const std::string& place = "line");
 
 }  // namespace stampede
 

@@ -137,8 +137,8 @@ TEST(HistoryCheck, ExplainsAViolation) {
   EXPECT_THAT(why.states, ElementsAre("1", "2"));
   EXPECT_EQ(why.before, "nil");
   EXPECT_EQ(DrawOperations(why),
-            "    0  |-|            write 1 -> ok\n"
-            "    0      |-|        write 2 -> ok\n"
+            "    0  |-|            write 1 -> ok   (line 3)\n"
+            "    0      |-|        write 2 -> ok   (line 5)\n"
             "    1          |-|    read -> 1   <- fits nowhere\n");
 }
 

@@ -324,6 +324,7 @@ class Reading {
     guesses_.ties = take(kTies, true);
     guesses_.unordered_ties = take(kUnorderedTies, true);
     guesses_.client_orders = take(kClientOrders, true);
+    guesses_.has_backward_times = take(kBackwardTimes, true) > 0;
     guesses_.omits_answers = take(kReadsWithoutValue, true) > 0;
     guesses_.lacks_outputs = take(kReadsWithoutOutput, true) > 0;
     guesses_.has_silent_cas = take(kSilentFailures, true) > 0 && options_.compared.empty();
@@ -416,8 +417,8 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordTaker tak
   });
   if (!status.ok()) return status;
   if (status = order.CheckFields(places); !status.ok()) return status;
-  if (order.late() > 0) {
-    if (status = order.Sort(records, reading.options().tie_order, places, reading.passed_over());
+  if (order.sorts()) {
+    if (status = order.Sort(records, reading.options(), places, reading.passed_over());
         !status.ok())
       return status;
   }
@@ -461,7 +462,7 @@ absl::Status TakeInOrder(Reading& reading, const ReadOptions& options,
                   absl::InvalidArgumentError("its " + std::string(EnumName(order.order())) +
                                              " is before that of a line above it"));
   }
-  if (order.late() > 0) {
+  if (order.sorts()) {
     begin();
     status = InterpretSorted(reading, order, take);
   } else {

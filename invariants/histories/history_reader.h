@@ -98,6 +98,9 @@ constexpr auto EnumNames(ColumnMeaning) {
 
 struct OwnType;  // own_model.h
 
+// Among which events of one time a reading orders the calls of only one client (read/ties.h).
+enum class TieScope : std::uint8_t { kTime, kKey, kClient };
+
 struct ReadOptions {
   std::optional<HistoryFormat> format;              // default: guessed from the text
   std::optional<linearizability::ModelKind> model;  // default: from the header or the operations
@@ -126,6 +129,7 @@ struct ReadOptions {
   std::map<std::string, std::string, std::less<>> operations = {};  // other names, in any case
   // How events with equal times are ordered: see read/ties.h. Default: their operations overlap.
   std::optional<std::uint32_t> tie_order = {};
+  TieScope tie_scope = TieScope::kTime;
 };
 
 // A status or error whose meaning is open, and the operations that end with it.
@@ -181,6 +185,7 @@ struct RecordedHistory {
     std::uint64_t ties = 0;
     std::uint64_t unordered_ties = 0;
     std::uint64_t client_orders = 0;
+    bool has_backward_times = false;
   };
   Guesses guesses = {};
   std::vector<FailedCall> failed = {};  // in the order in which they failed

@@ -14,9 +14,10 @@ std::uint64_t HighestCommitted(std::span<const ReplicaSummary> summaries, Replic
 }  // namespace
 
 void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
-                     ReplicaSet among, bool must_finish_recovery) {
+                     ReplicaSet among, Demands demands) {
   laggard_.reset();
-  const bool awaits_recovery = must_finish_recovery || !is_relaxed_;
+  has_excused_ = false;
+  const bool awaits_recovery = demands.recovery || !is_relaxed_;
   for (const ReplicaGroup group : layout) {
     const ReplicaSet replicas = among & group.members();
     const std::uint64_t highest = HighestCommitted(summaries, replicas);
@@ -26,7 +27,9 @@ void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary
       const ReplicaSummary& own = summaries[id.index()];
       // A new voter that has heard nothing does not know that it is a member.
       if (!own.member && own.voters.empty()) continue;
-      const bool is_behind = own.committed < highest && own.committed <= targets_[group.number];
+      const bool lags = own.committed < highest && own.committed <= targets_[group.number];
+      const bool is_behind = lags && demands.commits;
+      has_excused_ |= lags && !demands.commits;
       if (!is_behind && !(own.recovering && awaits_recovery)) continue;
       laggard_ = id;
       is_laggard_behind_ = is_behind;

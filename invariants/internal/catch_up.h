@@ -32,9 +32,13 @@ class CatchUp {
   bool Relax() { return !std::exchange(is_relaxed_, true); }
   bool is_relaxed() const { return is_relaxed_; }
 
+  struct Demands {
+    bool recovery = false;  // it must finish, even after Relax()
+    bool commits = true;
+  };
   // REQUIRES for these two: the clients have finished.
   void Update(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
-              ReplicaSet among, bool must_finish_recovery);
+              ReplicaSet among, Demands demands);
   // Compares each state with the one that the foremost replica had at the same `committed`.
   void CompareStates(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
                      ReplicaSet among, absl::FunctionRef<std::uint64_t(NodeId)> digest_of);
@@ -42,6 +46,7 @@ class CatchUp {
   // As of the latest call of those.
   bool is_done() const { return !laggard_.has_value(); }
   bool states_match() const { return states_match_; }
+  bool has_excused() const { return has_excused_; }  // a replica that is behind
   bool has_commits() const { return has_commits_; }
   // "r2 is still recovering". REQUIRES: !is_done().
   std::string Describe(std::span<const ReplicaSummary> summaries) const;
@@ -52,6 +57,7 @@ class CatchUp {
   bool has_targets_ = false;
   bool has_state_targets_ = false;
   bool has_commits_ = false;
+  bool has_excused_ = false;
   bool is_relaxed_ = false;
   bool states_match_ = false;
   bool is_laggard_behind_ = false;  // otherwise it is recovering

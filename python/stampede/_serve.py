@@ -184,6 +184,8 @@ def serve(
             "terms-restart-with-epochs",
             "lone-requests",
             "every-node-responds",
+            "converges-when-idle",
+            "commits-converge",
         ]
     ] = (),
     invariants: Sequence[Check[N]] = (),

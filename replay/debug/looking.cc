@@ -53,6 +53,8 @@ std::string Debugger::Story(std::uint64_t first, std::uint64_t last) {
   StoryWriter story(protocol_.vocabulary(), timeline_.recorded().spec.settings.window,
                     [&text](const std::string& line) { text += line + "\n"; });
   RunTimeline::Point point = timeline_.At(first - 1);
+  if (first > 1 && !point.run->healed())
+    story.SetFaultsSilently(RecordedAdversaryOf(*point.run).Now());
   point.run->Observe(&story);
   while (point.step() < last && timeline_.Step(point)) {
   }

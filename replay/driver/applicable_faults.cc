@@ -56,7 +56,7 @@ std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol) {
     case FaultNeeds::kWallClock:
       return protocol.has_wall_clock() ? "" : "the nodes have no wall clock";
     case FaultNeeds::kThreads: return HasThreads(words) ? "" : "only binaries have threads";
-    case FaultNeeds::kActions: return words.actions > 0 ? "" : "no cluster file names an action";
+    case FaultNeeds::kActions: return words.actions > 0 ? "" : "no action is declared";
     case FaultNeeds::kByzantine:
     case FaultNeeds::kLieHook:
       if (protocol.byzantine_sizes().empty())

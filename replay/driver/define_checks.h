@@ -106,7 +106,17 @@ std::unique_ptr<AnyDriverChecks> NewChecks(Checks checks) {
 
 template <class P>
 std::unique_ptr<AnyDriverChecks> NewDeclaredChecks() {
-  return std::unique_ptr<AnyDriverChecks>(new DriverChecks<P, typename InvariantsOf<P>::Type>());
+  constexpr bool kHasType = requires {
+    typename InvariantsOf<P>::Type;
+  };
+  static_assert(kHasType,
+                "InvariantsOf needs `using Type = InvariantSet<...>`. If that line has an error, a "
+                "name of the namespace stampede may hide yours: qualify it, as in ::Name");
+  if constexpr (kHasType) {
+    return std::unique_ptr<AnyDriverChecks>(new DriverChecks<P, typename InvariantsOf<P>::Type>());
+  } else {
+    return nullptr;
+  }
 }
 
 }  // namespace stampede::internal

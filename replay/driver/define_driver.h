@@ -148,7 +148,9 @@ class ProtocolValues final : public AnyValues {
   }
   std::string ShowAnswer(const AnyNodes& nodes, std::size_t effect) const override {
     const Effects<P>& effects = Nodes::Of(nodes).effects();
-    return Show(effects.result(effects.items()[effect]));
+    const auto& item = effects.items()[effect];
+    return item.kind == EffectKind::kSend ? Show(effects.message(item))
+                                          : Show(effects.result(item));
   }
   void ListMarks(const AnyNodes& nodes, std::vector<std::uint8_t>& marks) const override {
     marks.clear();

@@ -31,7 +31,7 @@ class StepText final : public StepView::Text {
 
   // The content of the message or timer without its type, or the operation.
   std::string Input(const StepView& step) const;
-  // The result that the step's effect of this index returns.
+  // The result that the step's effect of this index returns, or the message that it sends.
   std::string Answer(std::size_t effect) const { return values_.ShowAnswer(nodes_, effect); }
   // Its sends, writes, syncs, answers and marks.
   std::string ShowEffects(const StepView& step) const;

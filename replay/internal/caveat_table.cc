@@ -95,6 +95,12 @@ constexpr CaveatRow kCaveatRows[] = {
      "no run had your load"},
     {CaveatKind::kNoWipe, "wipe of $0", kNothingFound,
      "The role $0 allows disk wipes, but none was injected.", "a role was never wiped"},
+    {CaveatKind::kNoSymptom, "no symptom", kNothingFound,
+     "These faults were injected, but no node met their symptom, so they are not covered: $0."},
+    {CaveatKind::kNoFullConnection, "no full connection", kNothingFound,
+     "No connection to a stopped server filled up, so a sender that blocks on it would be missed."},
+    {CaveatKind::kStoreFaultsOff, "store faults off", kNothingFound,
+     "S3 has these faults, but they are off: $0."},
     {CaveatKind::kNoLiars, "no $0", kNothingFound,
      "The protocol tolerates Byzantine replicas, but no run had a $0.", "no run had a $0"},
     {CaveatKind::kLiesEnd, "lies end", kNothingFound,
@@ -173,7 +179,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "it is an idle worker or an endless loop.", "a thread may spin forever", FromNotes::kWithRun},
     {CaveatKind::kOldKernel, kRealWorld, kNothingFound,
      "In version 1 of the simulated kernel, peers notice a kill only at the restart. For the "
-     "current behavior, add \"kernel\": 3 to the scenario's \"options\".", "", FromNotes::kListed},
+     "current behavior, add \"kernel\": 4 to the scenario's \"options\".", "", FromNotes::kListed},
     {CaveatKind::kNoStallSites, kRealWorld, kNothingFound,
      "Threads stalled only at system calls in the code of $0 itself, because it has neither "
      "symbols nor unwind tables. Do not strip it.", "races were barely tested", FromNotes::kListed},
@@ -222,6 +228,20 @@ constexpr CaveatRow kCaveatRows[] = {
      "In a healed and quiet cluster, these nodes did not reply to a lone request before its client "
      "timed out, although they replied to others: $0. The guarantee lone-requests makes the client "
      "wait, and silence a violation.", "a lone request got no reply", FromNotes::kWithRun},
+    {CaveatKind::kApartWhenIdle, "apart when idle", kNothingFound,
+     "In $2, the replicas did not converge while the clients were idle, "
+     "but did after further requests. Unless your system repairs only on traffic, that is a "
+     "bug: the guarantee converges-when-idle makes it a violation.",
+     "replicas did not converge while idle", FromNotes::kWithRun},
+    {CaveatKind::kUnequalCommits, "unequal commits", kNothingFound,
+     "In $2, nodes ended with equal `data` but unequal `committed`. That is correct if reads count as "
+     "commits on one node only. Otherwise the guarantee commits-converge makes it a violation.",
+     "`committed` did not converge", FromNotes::kWithRun},
+    {CaveatKind::kAppliedTwice, "applied twice", kNothingFound,
+     "In $2, a command that was proposed once was applied at two indexes, and the key-value state "
+     "dropped the second. Unless the library's users must do that too, as when it forwards proposals, "
+     "that is a bug: the guarantee applies-once makes it a violation.",
+     "a command was applied twice", FromNotes::kWithRun},
     {CaveatKind::kUndeclared, "undeclared", kNothingFound,
      "Stricter checks that are off until you declare their guarantees "
      "(docs/node-reports.md#guarantees): $0."},

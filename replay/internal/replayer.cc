@@ -34,7 +34,9 @@ DriverAct RecordedDriver::Next(RunControl& run) {
   const bool early = diverged_ ? after_input != 0 && !taken_.contains(after_input)
                                : run.steps() < recorded.after_step;
   const Time end = early ? recorded.at + Microseconds(1) : recorded.at;
-  if (run.now() < end && run.AdvanceBefore(end)) return DriverAct::kActed;
+  // A run that was healed by hand may end long before the recorded one has finished idling.
+  const bool is_moot = run.healed() && std::holds_alternative<HealAll>(recorded.command);
+  if (!is_moot && run.now() < end && run.AdvanceBefore(end)) return DriverAct::kActed;
   ++next_;
   const auto* change = std::get_if<ChangeFaults>(&recorded.command);
   const bool did = change == nullptr

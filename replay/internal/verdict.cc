@@ -64,7 +64,7 @@ Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
     caveat.brief.clear();
     return caveat;
   }
-  if (LanguageOfNodes() != NodeLanguage::kCpp) {
+  if (NodesAreExternal()) {
     caveat.advice = {
         Hint("", "Give the workload a consistency model, such as linearizable: see {workload}.")};
     return caveat;

@@ -14,8 +14,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/node_language.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
@@ -49,7 +51,7 @@ struct SearchStage {
 
   SearchLimits LimitsFor(const ProtocolDriver& protocol) const {
     if (RunsAreSlow(protocol.vocabulary())) return binaries;
-    return LanguageOfNodes() == NodeLanguage::kCpp ? in_process : external;
+    return NodesAreExternal() ? external : in_process;
   }
 };
 
@@ -428,6 +430,46 @@ void SetAsideUnknownInvariants(const ProtocolDriver& protocol, scenario::Scenari
   });
 }
 
+bool IsOfOwnResponse(const scenario::Scenario& scenario, const Violation& violation) {
+  return !scenario.workload.has_value() && violation.node.is_client() &&
+         !IsOfLiveness(violation.invariant);
+}
+
+// Whether the file has faults that end, after which replicas must catch up by themselves.
+bool AsksForRecovery(const scenario::Scenario& scenario) {
+  const auto ends_a_fault = []<class Action>([[maybe_unused]] const Action& action) {
+    if constexpr (std::is_same_v<Action, scenario::Inject> ||
+                  std::is_same_v<Action, scenario::Crash> ||
+                  std::is_same_v<Action, scenario::OnMessages>) {
+      return action.span.has_value();
+    } else {
+      return std::is_same_v<Action, scenario::Heal> || std::is_same_v<Action, scenario::Settle> ||
+             std::is_same_v<Action, scenario::Resume> ||
+             std::is_same_v<Action, scenario::EndRule> ||
+             std::is_same_v<Action, scenario::Restart> || std::is_same_v<Action, scenario::Upgrade>;
+    }
+  };
+  return scenario.random.has_value() ||
+         std::ranges::any_of(scenario.steps, [&](const scenario::Step& step) {
+           return internal::Visit(ends_a_fault, step.action);
+         });
+}
+
+// Why a violation after the last step does not count; empty if it does.
+std::string ExcuseAfterSteps(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                             const Violation& violation, const std::string& beyond) {
+  // A response belongs to the step that invoked its operation, however late it comes.
+  if (!scenario.expect.violation.empty() || IsOfOwnResponse(scenario, violation)) return "";
+  if (!beyond.empty()) return beyond;
+  // Some correct systems repair a lost message only with the next request.
+  constexpr Guarantee kIdle = Guarantee::kConvergesWhenIdle;
+  const bool is_declared =
+      protocol.guarantees().Has(kIdle) ||
+      std::ranges::count(scenario.guarantees.value_or(std::vector<Guarantee>()), kIdle) > 0;
+  if (violation.invariant != "convergence" || is_declared || AsksForRecovery(scenario)) return "";
+  return "To require it, end the file with `settle`, or declare the guarantee converges-when-idle.";
+}
+
 // Deleting a planted defect is one way to fix it. The others of a list stay planted. Returns a
 // note.
 std::string DropDeletedDefects(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
@@ -489,11 +531,13 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
   attempt.is_excused = scenario.flexible.has_value() && !finding.is_beyond_fault_model &&
                        !attempt.beyond.empty() && violation.has_value();
   // The file has not asked for those steps, and correct code may fail in them.
-  const bool is_beyond_steps = attempt.result.ran_on && violation.has_value() &&
-                               !attempt.beyond.empty() && scenario.expect.violation.empty();
+  const std::string excuse = attempt.result.ran_on && violation.has_value()
+                                 ? ExcuseAfterSteps(protocol, scenario, *violation, attempt.beyond)
+                                 : "";
+  const bool is_beyond_steps = !excuse.empty();
   if (is_beyond_steps) {
     attempt.result.remarks.push_back("After the steps, the run violated " + violation->invariant +
-                                     ", which does not count. " + attempt.beyond);
+                                     ", which does not count. " + excuse);
   }
   if (attempt.is_excused || is_beyond_steps) attempt.result.run.violation.reset();
   return attempt;

@@ -163,7 +163,8 @@ RunOutcome ShortHunt::Run(std::uint64_t number) const {
 scenario::Scenario ShortHunt::Record(std::uint64_t number) const {
   const ProtocolDriver& protocol = ordinary_->protocol();
   const RunSpec spec = SpecOf(number);
-  ScenarioRecorder recorder(spec, protocol.name(), protocol.usual_config(), protocol.network());
+  ScenarioRecorder recorder(spec, protocol.name(), protocol.usual_config(), protocol.network(),
+                            HasObjectStore(protocol.vocabulary().roles));
   scenario::Scenario run = recorder.Finish(Execute(number, spec, &recorder));
   run.exam = ExamOf(run);
   run.expect = {};

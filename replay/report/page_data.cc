@@ -100,6 +100,7 @@ void AddMessages(const RecordedRun& run, std::string& out) {
   column("ended", [](const Message& one) { return one.ended.microseconds(); });
   column("fate", [](const Message& one) { return Number(static_cast<std::uint64_t>(one.end)); });
   column("delay", [](const Message& one) { return one.delay.microseconds(); });
+  column("key", [](const Message& one) { return one.key; });
   column("held", [](const Message& one) { return one.held; });
   column("copy", [](const Message& one) { return one.name.copy != 0; });
 }
@@ -184,12 +185,9 @@ Json ScenarioOf(const RecordedRun& run) {
   if (!run.scenario.has_value()) return nullptr;
   Json steps = Json::array();
   for (const ScenarioStepInRun& step : StepsInRun(*run.scenario, run)) {
-    steps.push_back({{"text", step.text},
-                     {"plain", step.plain},
-                     {"note", step.note},
-                     {"at", step.at.has_value() ? step.at->microseconds() : -1},
-                     {"step", step.step},
-                     {"fault", step.fault}});
+    // The timeline tells what the steps do. Only their author can tell why.
+    if (!step.note.empty() && step.step != 0)
+      steps.push_back({{"note", step.note}, {"step", step.step}, {"fault", step.fault}});
   }
   return {{"title", run.scenario->title},
           {"why", run.scenario->why},
@@ -237,6 +235,7 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
                        {"messages", run.message_types},
                        {"timers", run.timers},
                        {"marks", run.marks},
+                       {"term", run.term_word},
                        {"faults", fault_names}});
   Json invariants = Json::array();
   for (const InvariantInfo& info : run.invariants) {

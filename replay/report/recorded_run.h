@@ -17,6 +17,7 @@
 #include "stampede/core/violation.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
+#include "stampede/replay/internal/run_tracker.h"  // IWYU pragma: export
 #include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/replay/report/internal/timeline.h"
 #include "stampede/scenarios/scenario.h"
@@ -43,31 +44,6 @@ struct Step {
   std::string detail;
   std::string state;
   std::string input_text = {};  // the start of `text`: the input with its content
-};
-
-enum class MessageEnd : std::uint8_t {
-  kReceived,
-  kDropped,
-  kCut,
-  kReceiverDown,
-  kConnectionBroken,
-  kUnderWay,  // still in flight when the run ended
-  kHeld,      // still held when the run ended
-};
-
-struct Message {
-  MessageName name;
-  std::uint64_t sent_in = 0;   // step
-  Time left;                   // when it left the sender
-  std::uint64_t received = 0;  // step
-  Time ended;  // when it was received or lost; if still in flight, when it would arrive
-  MessageEnd end = MessageEnd::kUnderWay;
-  Duration delay;     // added by a fault
-  bool held = false;  // held at some time
-
-  bool lost() const {
-    return end != MessageEnd::kReceived && end != MessageEnd::kUnderWay && end != MessageEnd::kHeld;
-  }
 };
 
 // A fault of one node or link, or a node that is down.
@@ -151,6 +127,7 @@ struct RecordedRun {
   // By invariant: the first step after which it had checked something. Absent if it never did.
   std::map<std::string, std::uint64_t> checked_from = {};
   Timeline timeline = {};
+  std::string term_word = "term";  // what the nodes call ReplicaSummary::term, such as "view"
 };
 
 }  // namespace stampede::report

@@ -181,7 +181,7 @@ TEST(Report, ACrashIsASpanAndTwoMoments) {
   EXPECT_EQ(run.spans[0].end, Time(15000));
   std::vector<std::string> texts;
   for (const report::Note& note : run.notes) texts.push_back(note.text);
-  EXPECT_THAT(texts, Contains("r1 crashes, for 10ms"));
+  EXPECT_THAT(texts, Contains(testing::StartsWith("r1 crashes, restarts after 10ms")));
   EXPECT_THAT(texts, Contains("r1 restarts"));
 }
 
@@ -443,7 +443,7 @@ TEST(Report, AHuntsFindingsHavePagesAndTheHuntHasOne) {
     EXPECT_TRUE(std::filesystem::exists(entry.path() / "story.svg"));
     const Json run = DataOf(TextOf(page))[0]["runs"][0];
     EXPECT_EQ(run["violation"]["invariant"], "linearizability");
-    EXPECT_FALSE(run["scenario"]["steps"].empty());
+    EXPECT_THAT(run["scenario"]["text"].get<std::string>(), HasSubstr("\"steps\""));
   }
   ASSERT_FALSE(page.empty());
   ASSERT_EQ(Stampede("report " + folder + " -o " + folder + "/report.html").code, 0);

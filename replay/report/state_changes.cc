@@ -1,7 +1,7 @@
 #include "stampede/replay/report/state_changes.h"
 
 #include "stampede/core/json.h"
-#include "stampede/replay/report/json_spans.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::report {
 

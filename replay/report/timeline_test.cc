@@ -1,6 +1,7 @@
 // The text of a timeline: its changes, its messages and its table.
 #include "stampede/replay/report/internal/timeline.h"
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -30,9 +31,9 @@ TEST(ChangeText, CountsWhatDoesNotFitButKeepsATrackedValueWithItsKey) {
   const std::string before =
       R"({"a":0,"b":0,"c":0,"objects":{"k":{"pad":")" + filler + R"(","v":987}}})";
   const std::string after = R"({"a":1,"b":1,"c":1,"objects":{}})";
-  EXPECT_THAT(BriefChanges(before, after, {}, 5), ElementsAre("a 1 (+3)"));
+  EXPECT_THAT(BriefChanges(before, after, {}, 5), ElementsAre("a 1", "+3 fields"));
   EXPECT_THAT(BriefChanges(before, after, {"expected 987", {"write 987"}}, 5),
-              ElementsAre("objects.k.v 987 -> none", "a 1 (+2)"));
+              ElementsAre("objects.k.v 987 -> none", "a 1", "+2 fields"));
 }
 
 TEST(TrackedValues, AreWholeWordsOfFewOperations) {
@@ -78,6 +79,33 @@ TEST(TimelineText, MarksAndCountsEachGapAndEscapesControls) {
   EXPECT_EQ(ShowTimeline(timeline, true, "").back().text, "Shown: 5 of 5 steps.");
 }
 
+TEST(TimelineText, WrapsRowsToTheWidthOfAScreenAndKeepsWhatAStepSendsTogether) {
+  Timeline timeline;
+  timeline.rows = {StepRow(1, "Put", Omitted::kNo)};
+  timeline.rows[0].brief = {
+      "Prepare{view 1, op 1, commit 0, checksum 12345} from r1 -> PrepareOk (r1 never gets it)",
+      {"status view-change", "last_normal 1", "log.size 2 -> 0", "+4 fields"}};
+  const std::vector<TableLine> lines = ShowTimeline(timeline, false, "--whole");
+  ASSERT_EQ(lines.size(), 4U);
+  for (const TableLine& line : lines) EXPECT_LE(line.text.size(), 98U) << line.text;
+  EXPECT_THAT(lines[2].text, testing::HasSubstr("-> PrepareOk (r1 never gets it)"));
+}
+
+std::vector<std::string> StateOfRow(const std::string& before, const std::string& after) {
+  RunEvents run;
+  run.events = {{RowKind::kStep, 1, {}, NodeId::Replica(0)}};
+  run.events[0].changes = ChangesBetween(before, after);
+  run.events[0].state = std::make_shared<std::vector<Change>>(ShortFieldsOf(after));
+  return RowsOf(run, {})[0].brief.state;
+}
+
+TEST(TimelineRows, DropAPrefixOnlyIfEveryFieldOfTheNodeHasIt) {
+  EXPECT_THAT(StateOfRow(R"({"Writer":{"s":{"a":0,"b":0}}})", R"({"Writer":{"s":{"a":1,"b":0}}})"),
+              ElementsAre("a 1"));
+  EXPECT_THAT(StateOfRow(R"({"s":{"a":0},"b":0})", R"({"s":{"a":1},"b":0})"), ElementsAre("s.a 1"));
+  EXPECT_THAT(StateOfRow(R"({"log":{"7":0}})", R"({"log":{"7":1}})"), ElementsAre("log.7 1"));
+}
+
 // Each pair is a caller, and the step of the request that it hears of; 0 for a request to r9.
 RunEvents MergedCalls(const std::vector<std::pair<std::uint16_t, std::uint64_t>>& steps) {
   const NodeId callee = NodeId::Replica(9);
@@ -87,7 +115,7 @@ RunEvents MergedCalls(const std::vector<std::pair<std::uint16_t, std::uint64_t>>
     RunEvent event{RowKind::kStep, run.events.size() + 1, {}, request == 0 ? callee : caller};
     event.from = (request == 0 ? caller : callee).ToString();
     event.cause = request;
-    event.outputs = {"Reply"};
+    event.outputs = {{"Reply"}};
     ReadCall(R"({"key":"a","tag":null,"call":{"number":1}})", event);
     run.events.push_back(std::move(event));
   }

@@ -598,6 +598,8 @@ class ScheduleReducer {
     schedule.options = scenario_.options;
     schedule.knobs = scenario_.knobs;
     schedule.ordered = scenario_.ordered;
+    if (spec_.settings.network.ordered && HasObjectStore(protocol_.vocabulary().roles))
+      schedule.connection_per_call = spec_.settings.network.connection_per_call;
     schedule.defect = scenario_.defect;
     schedule.saboteur = scenario_.saboteur;
     schedule.replicas = spec_.replicas;

@@ -93,10 +93,11 @@ RunSpec SpecOfSprint(RunSpec spec, const ShrinkGuard& guard, std::uint64_t numbe
   settings.disk_latency = RunSettings().disk_latency;
   settings.fault_events = 300;
   settings.calm_events = 64;
-  settings.faults = FaultsToDraw(
-      guard, {},
-      {kRestart, kKill, kGarbage, kRot, kSyncErrors, kReadErrors, kShortWrites, kFullDisk, kUpgrade,
-       kStoreErrorsBefore, kStoreErrorsAfter, kStoreThrottling, kStoreStaleLists});
+  settings.faults =
+      FaultsToDraw(guard, {},
+                   {kRestart, kKill, kGarbage, kRot, kSyncErrors, kReadErrors, kShortWrites,
+                    kFullDisk, kUpgrade, kStoreErrorsBefore, kStoreErrorsAfter, kStoreThrottling,
+                    kStoreStaleLists, kStoreShortPages, kStoreEmptyPages, kStoreConflicts});
   spec.clients = FewClients(spec, guard, 1 + number / 2 % 2);
   return spec;
 }
@@ -154,7 +155,7 @@ std::vector<scenario::Scenario> FindBy(Strategy strategy, const ProtocolDriver& 
   std::vector<scenario::Scenario> found;
   for (const auto& [size, steps, number] : hits) {
     ScenarioRecorder recorder(spec_of(number), protocol.name(), protocol.usual_config(),
-                              protocol.network());
+                              protocol.network(), HasObjectStore(protocol.vocabulary().roles));
     found.push_back(recorder.Finish(walk(number, &recorder)));
     found.back().title = like.title;
     found.back().why = like.why;

@@ -97,6 +97,17 @@ Json StepWithNumbers(Json step, const ClusterLayout& layout) {
 }
 
 // A condition keeps its numbers: "r1.leader == master" would compare with a word.
+std::vector<std::string> ShowStepsOf(const scenario::Scenario& scenario, const Vocabulary& words) {
+  const ClusterLayout layout(words.roles, scenario.groups, scenario.replicas);
+  std::vector<std::string> lines;
+  for (const scenario::Step& step : scenario.steps) {
+    lines.push_back(ShowStepOf(step, words));
+    if (layout.is_declared())
+      lines.back() = JsonLine(StepWithNames(*ParseJson(lines.back()), layout));
+  }
+  return lines;
+}
+
 Json StepWithNames(Json step, const ClusterLayout& layout) {
   for (const auto& item : step.items()) {
     if (item.key() == "fire" && item.value().is_string()) {  // the timer's value is any text

@@ -5,10 +5,12 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "stampede/core/groups/layout.h"
 #include "stampede/core/json.h"
+#include "stampede/scenarios/scenario.h"
 
 namespace stampede {
 
@@ -24,6 +26,8 @@ bool IsWithoutNodes(const std::string& key, const Json& value);
 // zone. And the reverse of the first.
 Json StepWithNumbers(Json step, const ClusterLayout& layout);
 Json StepWithNames(Json step, const ClusterLayout& layout);
+// ShowStepOf() each step, with the names of the scenario's layout.
+std::vector<std::string> ShowStepsOf(const scenario::Scenario& scenario, const Vocabulary& words);
 
 // Whether the field `part` of this configuration has a planted defect of its own.
 bool HasDefectOfPart(const Json& config, const std::string& part);

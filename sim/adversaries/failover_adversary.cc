@@ -60,7 +60,7 @@ void FailoverAdversary::Direct(CheckedRun& run) {
                    run.Do(CrashNode{crash.node, crash.loss, crash.down});
     if (has_crashed_) Count(FaultKind::kCrash);
   }
-  run.Do(HealAll{});
+  run.EndFaults();
 }
 
 // A protocol without leaders loses any replica.

@@ -15,6 +15,12 @@ namespace {
 constexpr Duration kNominalTimeout = Milliseconds(100);
 // Each start of a real server takes as long as a thousand steps.
 constexpr int kCrashesOfAReplica = 8;
+// For a response. Clients may have nothing to ask, or the cluster may be broken.
+constexpr int kTimeoutsToWait = 16;
+
+bool IsCluster(const SwarmShape& shape) {
+  return shape.sockets && shape.replicas > 1;
+}
 
 // Binaries without sockets exchange lines, and their clients are never cut off.
 void MendLinksOfClients(std::size_t replicas, FaultState& faults) {
@@ -46,15 +52,24 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
     const bool restarts = shape.spared == nullptr || !shape.spared[i].Has(FaultKind::kRestart);
     crashes_left_ += restarts ? kCrashesOfAReplica : shape.spared[i].Has(FaultKind::kCrash) ? 0 : 1;
   }
-  all_serve_ = is_over_ = false;
+  all_serve_ = has_begun_ = has_requests_ = is_over_ = is_extended_ = false;
+  responses_ = 0;
+  waits_until_.reset();
+  patience_.reset();
+  const bool is_cluster = IsCluster(shape);
+  if (const std::uint64_t draw = SubKey(seed, "patience");
+      is_cluster && Chance(draw, kMillion / 8 * 7))
+    patience_ = shape.timeout * LogBetween(Mix(draw, 1), 2, 15);
   first_.reset();
   operator_.reset();
   server_faults_.reset();
   fault_pairs_.reset();
+  // Each start of a server pays for the breakpoints of stalls again, and clusters restart often.
   const std::uint64_t key = SubKey(seed, "stalls");
   const bool stalls =
       shape.faults.Allows(FaultKind::kStall) &&
-      Chance(key, shape.faults.RateOf(FaultKind::kStall).value_or(kMillion / 3 * 2));
+      Chance(key,
+             shape.faults.RateOf(FaultKind::kStall).value_or(kMillion / 3 * (is_cluster ? 1 : 2)));
   stall_salt_ = stalls ? Between(Mix(key, 1), 1, kMillion) : 0;
   if (stalls) Count(FaultKind::kStall);
   directs_from_ = 0;
@@ -62,11 +77,23 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 }
 
 void PacedAdversary::Direct(CheckedRun& run) {
-  if (is_over_) return static_cast<void>(run.Do(HealAll{}));
   const AnyWorld& world = run.any_world();
+  if (is_over_ && !is_extended_ && server_faults_.has_value() && server_faults_->Extend(world)) {
+    // Other faults would break the connection that is filling, so they end on time.
+    is_extended_ = true;
+    is_over_ = false;
+    crashes_left_ = 0;
+    fault_pairs_.reset();
+  }
+  if (is_over_) {
+    if (IsCluster(shape()) && !is_extended_ && Chance(SubKey(seed_, "restart all"), kMillion / 3))
+      RestartAll(run);
+    return run.EndFaults();
+  }
   const Vocabulary& words = world.nodes().facts().vocabulary;
   const Duration span = shape().window * static_cast<std::int64_t>(windows_);
-  if (all_serve_ && HasServerFaults(words)) {
+  FollowResponses(world);
+  if (has_begun_ && HasServerFaults(words)) {
     if (!server_faults_.has_value()) {
       server_faults_.emplace(seed_, shape(), world, span);
       // More crashes would cut short the long histories that these two are for.
@@ -86,8 +113,48 @@ void PacedAdversary::Direct(CheckedRun& run) {
   }
   if (has_inner() && HealsByItself(strategy_)) return inner().Direct(run);
   run.Wait(AnyWorld::kForever);
-  all_serve_ |= world.steps() >= shape().replicas &&
-                std::ranges::all_of(world.summaries(), &ReplicaSummary::serving);
+  if (all_serve_ || world.steps() < shape().replicas ||
+      !std::ranges::all_of(world.summaries(), &ReplicaSummary::serving))
+    return;
+  all_serve_ = true;
+  responded_at_ = world.now();
+  if (patience_.has_value()) waits_until_ = world.now() + shape().timeout * kTimeoutsToWait;
+  has_begun_ = !waits_until_.has_value();
+}
+
+void PacedAdversary::FollowResponses(const AnyWorld& world) {
+  if (!all_serve_ || !patience_.has_value()) return;
+  const Time now = world.now();
+  // If all serve from their first step and no client asks, the run is meant to hit the startup.
+  const bool expects_none =
+      !world.nodes().facts().draws_operations ||
+      (responded_at_ == Time() && !has_requests_ && now >= Time() + Milliseconds(1));
+  if (const std::uint64_t responses = world.workload().answers();
+      std::exchange(responses_, responses) != responses) {
+    responded_at_ = now;
+    waits_until_.reset();
+  } else if (expects_none || (waits_until_.has_value() && now >= *waits_until_)) {
+    patience_.reset();
+    waits_until_.reset();
+  } else if (!waits_until_.has_value() && now >= responded_at_ + *patience_) {
+    waits_until_ = now + shape().timeout * kTimeoutsToWait;
+  }
+  has_begun_ |= !waits_until_.has_value();
+  if (has_begun_ && HealsByItself(strategy_)) patience_.reset();  // an outage must not be cut short
+}
+
+// A server that has restored a wrong state does no harm while the leader answers from its memory.
+// After this, all responses come from what was stored.
+void PacedAdversary::RestartAll(CheckedRun& run) {
+  AnyWorld& world = run.any_world();
+  for (const NodeId node : ReplicaSet::First(shape().replicas)) {
+    CrashPoint crash{.node = node, .down = Microseconds(100), .within_fault_model = true};
+    if (run.ended() || !MayInject(shape(), FaultKind::kRestart, node) || !world.IsUp(node) ||
+        !world.nodes().MayRestart(node) || !world.IsWithinFaultModel(crash))
+      continue;
+    world.ChooseLossOfFiles(crash);
+    if (run.Do(CrashNode{node, crash.loss, crash.down})) Count(FaultKind::kRestart);
+  }
 }
 
 Duration PacedAdversary::Stretched(Duration span) const {
@@ -116,7 +183,7 @@ ReleasePoint PacedAdversary::Shifted(ReleasePoint point) const {
 }
 
 void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
-  if (all_serve_ && !first_.has_value()) {
+  if (has_begun_ && !first_.has_value()) {
     first_ = start;
     SwarmShape nominal = shape();
     nominal.timeout = kNominalTimeout;
@@ -130,12 +197,16 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
     SetInner(NewAdversary(strategy_, std::span<const LayoutRole>()));
     if (!is_only_aimed) StartInner(seed_, nominal);
   }
-  WrappingAdversary::OnWindow(Shifted(start), faults);
+  if (!pauses()) WrappingAdversary::OnWindow(Shifted(start), faults);
   Stretch(faults);
   if (operator_.has_value()) operator_->OnWindow(faults);
   // A node heeds this from the moment when the cluster is ready. The next window would miss the
-  // first requests, and with them all that is initialized on first use.
-  for (const NodeId id : ReplicaSet::First(stall_salt_ == 0 ? 0 : shape().replicas))
+  // first requests, and with them all that is initialized on first use. But stalls also delay an
+  // election, so in half of their runs they wait with the other faults.
+  const bool awaits_response =
+      stall_salt_ % 2 == 0 && patience_.has_value() && (!all_serve_ || waits_until_.has_value());
+  for (const NodeId id :
+       ReplicaSet::First(stall_salt_ == 0 || awaits_response ? 0 : shape().replicas))
     faults.Stall({id, stall_salt_});
   if (!shape().sockets) MendLinksOfClients(shape().replicas, faults);
   internal::Spare(shape().spared, /*are_lasting=*/false, faults);
@@ -145,10 +216,13 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
   const Time now = Time() + shape().window * static_cast<std::int64_t>(start.window);
   server_faults_->OnWindow(now, faults);
   if (fault_pairs_.has_value()) fault_pairs_->OnWindow(faults);
-  is_over_ &= has_inner() || !server_faults_->IsActive(now);
+  is_over_ &= (has_inner() && !is_extended_) || !server_faults_->IsActive(now);
+  is_over_ &= !is_extended_ || !server_faults_->IsFillingBuffer();
 }
 
 MessageFault PacedAdversary::OnSend(const MessageName& message) {
+  has_requests_ |= message.from.is_client();
+  if (pauses()) return {};
   MessageFault fault = WrappingAdversary::OnSend(message);
   // Programs without sockets count on prompt clients and services. A short delay still brings
   // races about.
@@ -164,7 +238,7 @@ MessageFault PacedAdversary::OnSend(const MessageName& message) {
 }
 
 bool PacedAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
-  while (crashes_left_ > 0 && WrappingAdversary::NextCrash(Shifted(start), crash)) {
+  while (crashes_left_ > 0 && !pauses() && WrappingAdversary::NextCrash(Shifted(start), crash)) {
     if (Take(crash)) return true;
   }
   return false;
@@ -172,7 +246,7 @@ bool PacedAdversary::NextCrash(const WindowStart& start, CrashPoint& crash) {
 
 bool PacedAdversary::CrashAtRoleChange(const ReleasePoint& point, std::uint64_t node_step,
                                        CrashPoint& crash) {
-  return crashes_left_ > 0 &&
+  return crashes_left_ > 0 && !pauses() &&
          WrappingAdversary::CrashAtRoleChange(Shifted(point), node_step, crash) && Take(crash);
 }
 
@@ -180,7 +254,8 @@ bool PacedAdversary::CrashInStep(const AnyWorld& world, CrashPoint& crash) {
   const auto count = [this](FaultKind kind) { Count(kind); };
   if (fault_pairs_.has_value() && fault_pairs_->OnStep(world, crash, count)) return true;
   if (server_faults_.has_value() && server_faults_->OnStep(world, crash, count)) return true;
-  return crashes_left_ > 0 && WrappingAdversary::CrashInStep(world, crash) && Take(crash);
+  return crashes_left_ > 0 && !pauses() && WrappingAdversary::CrashInStep(world, crash) &&
+         Take(crash);
 }
 
 std::optional<SeededAdversary::Horizon> PacedAdversary::HorizonOf(const AnyWorld&) const {
@@ -199,7 +274,7 @@ bool PacedAdversary::Take(CrashPoint& crash) {
 }
 
 bool PacedAdversary::Releases(const MessageName& message, const ReleasePoint& point) {
-  return WrappingAdversary::Releases(message, Shifted(point));
+  return pauses() || WrappingAdversary::Releases(message, Shifted(point));
 }
 
 void PacedAdversary::OnHeal(const Healing& healing, FaultState& faults) {

@@ -1,6 +1,9 @@
 // Real servers think in seconds, and take many steps to start. For them another adversary decides
 // as if their timeout were 100 ms, and this one stretches its faults to the true timeout. Faults
 // begin when all replicas serve, and the run heals some timeouts later.
+//
+// Time without a leader costs as much as any other, and checks no response. So in most runs of a
+// cluster, faults wait for the first response, and pause when there has been none for a while.
 #ifndef STAMPEDE_SIM_ADVERSARIES_PACED_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_PACED_ADVERSARY_H_
 
@@ -49,6 +52,9 @@ class PacedAdversary final : public WrappingAdversary {
   std::optional<Horizon> HorizonOf(const AnyWorld& world) const override;
 
  private:
+  void FollowResponses(const AnyWorld& world);
+  void RestartAll(CheckedRun& run);
+  bool pauses() const { return is_extended_ || waits_until_.has_value(); }
   Duration Stretched(Duration span) const;
   bool Take(CrashPoint& crash);
   void Stretch(FaultState& faults) const;
@@ -61,8 +67,15 @@ class PacedAdversary final : public WrappingAdversary {
   int crashes_left_ = 0;
   std::int64_t stall_salt_ = 0;  // 0: the run has no stalls
   bool all_serve_ = false;
+  bool has_begun_ = false;
+  bool has_requests_ = false;  // a client has sent something
   bool is_over_ = false;
+  bool is_extended_ = false;          // it would be over, but a stop is still filling a buffer
   std::optional<WindowStart> first_;  // of those windows
+  std::optional<Duration> patience_;  // how long faults go on without a response; none: always
+  std::uint64_t responses_ = 0;
+  Time responded_at_;
+  std::optional<Time> waits_until_;  // for a response
   std::optional<Operator> operator_;
   std::optional<ServerFaults> server_faults_;
   std::optional<FaultPairs> fault_pairs_;  // whenever there are server faults

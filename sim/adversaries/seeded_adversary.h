@@ -16,6 +16,11 @@ namespace stampede {
 
 struct Performance;
 
+namespace internal {
+// Whether hunts inject this fault of object stores into such a store, unless a rate asks for it.
+bool StoreHasFault(StoreKind store, FaultKind kind);
+}  // namespace internal
+
 class SeededAdversary : public Adversary {
  public:
   // Begins a run; may be called again for the next one.
@@ -31,6 +36,7 @@ class SeededAdversary : public Adversary {
   std::vector<CrashPoint> RestartsForUpgrade(const AnyWorld& world) override;
   std::uint32_t NextVersion(const AnyWorld& world, NodeId node, std::uint32_t version) override;
   void AddStoreFaults(const AnyWorld& world, std::uint64_t window, FaultState& faults) override;
+  void StartAction(CheckedRun& run) override;
 
   // How long the faults of the run last, as far as the restarts of an upgrade must know.
   struct Horizon {

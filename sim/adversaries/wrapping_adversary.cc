@@ -57,7 +57,7 @@ const std::array<std::uint64_t, kFaultKindCount>& WrappingAdversary::counts() co
 
 void WrappingAdversary::EndScript(std::uint64_t key, std::uint32_t chance, CheckedRun& run) {
   const internal::NamedDraws draw(repair_key_ = SubKey(key, "repair"));
-  if (!draw.Flip("faults", chance)) return static_cast<void>(run.Do(HealAll{}));
+  if (!draw.Flip("faults", chance)) return run.EndFaults();
   const AnyWorld& world = run.any_world();
   repair_ends_ = world.now() + world.nodes().Timeout() * draw.Logarithmic("timeouts", 2, 15);
   FaultState none;
@@ -67,8 +67,7 @@ void WrappingAdversary::EndScript(std::uint64_t key, std::uint32_t chance, Check
 
 bool WrappingAdversary::DirectsRepair(CheckedRun& run) {
   if (!repair_ends_.has_value()) return false;
-  run.any_world().now() < *repair_ends_ ? run.Wait(*repair_ends_)
-                                        : static_cast<void>(run.Do(HealAll{}));
+  run.any_world().now() < *repair_ends_ ? run.Wait(*repair_ends_) : run.EndFaults();
   return true;
 }
 

@@ -50,6 +50,10 @@ class AnyChecks {
   virtual bool Demands(std::string_view /*name*/) const { return false; }
   virtual Agreement AgreementIn(const AnyWorld&) { return {}; }
 
+  // For the idle check. While the cluster `is_busy`, the answer is false.
+  virtual bool ComparesReplicas() const { return false; }
+  virtual bool HaveConvergedWhileIdle(const AnyWorld&, bool /*is_busy*/) { return true; }
+
   virtual Guarantees guarantees() const { return {}; }  // that the protocol declares
   virtual void AddGuaranteeUse(internal::GuaranteeUse&) const {}
 

@@ -20,6 +20,20 @@ void AnyNetwork::Start(const NodeSlots& slots, std::size_t types, const NetworkO
   held_to_.clear();
   in_flight_ = 0;
   if (options.ordered) connections_.Start(slots.nodes());
+  stores_ = {};
+}
+
+void AnyNetwork::SetObjectStores(const ClusterLayout& layout) {
+  if (!options_.connection_per_call) return;
+  for (const ReplicaGroup group : layout) {
+    if (group.role->store == StoreKind::kNone) continue;
+    for (const NodeId store : group.members()) stores_.Add(store);
+  }
+}
+
+bool AnyNetwork::IsOfStore(const MessageName& name) const {
+  return (!name.from.is_client() && stores_.Contains(name.from)) ||
+         (!name.to.is_client() && stores_.Contains(name.to));
 }
 
 void AnyNetwork::AddEnvelope() {
@@ -54,7 +68,7 @@ void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& o
                                EventQueue& queue) {
   observer.OnSent(name, MessageFault(), now);
   observer.OnLost(name, Loss::kCut);
-  if (options_.ordered) Break(name, now, observer, queue);
+  if (IsOrdered(name)) Break(name, now, observer, queue);
 }
 
 // Send() for a message with a fault, on an ordered network, or in a run that is observed.
@@ -65,7 +79,7 @@ AnyNetwork::Sent AnyNetwork::SendUnusually(MessageName name, MessageFault fault,
     fault.duplicate = false;
     fault.copy_delay = Duration();
   }
-  if (options_.ordered)
+  if (IsOrdered(name))
     return {.fault = fault, .body = SendInOrder(name, fault, arrival, step, observer, queue)};
   const auto send = [&](const MessageName& which, Time at) {
     const std::uint32_t index = Enclose(which, step, fault.hold);
@@ -97,7 +111,7 @@ void AnyNetwork::TakeOut(std::uint32_t index) {
 }
 
 void AnyNetwork::Lose(std::uint32_t index, Time now, ObserverRef& observer, EventQueue& queue) {
-  if (options_.ordered) {
+  if (IsOrdered(envelopes_[index].name)) {
     MessageName name = envelopes_[index].name;
     std::erase(LinkOf(name).in_flight, index);
     TakeOut(index);
@@ -109,23 +123,22 @@ void AnyNetwork::Lose(std::uint32_t index, Time now, ObserverRef& observer, Even
   TakeOut(index);
 }
 
-void AnyNetwork::ReleaseHeld(const ReleasePoint& point, bool healed, Time now,
-                             AnyAdversary& adversary, ObserverRef& observer, EventQueue& queue) {
+void AnyNetwork::ReleaseHeld(const ReleasePoint& point, bool healed, Time now, Adversary* decider,
+                             ObserverRef& observer, EventQueue& queue) {
   // A walk holds hundreds of messages and releases none, so the loop that skips them is kept short.
-  const auto stays = [&decider = adversary.get(), &point,
-                      all = envelopes_.data()](std::uint32_t index) {
-    return !all[index].follows && !decider.Releases(all[index].name, point);
+  const auto stays = [decider, &point, all = envelopes_.data()](std::uint32_t index) {
+    return !all[index].follows && !decider->Releases(all[index].name, point);
   };
   auto kept = held_.begin();
   for (auto next = kept; next != held_.end(); ++next) {
     const auto skipped = next;
-    if (!healed) next = std::find_if_not(next, held_.end(), stays);
+    if (decider != nullptr) next = std::find_if_not(next, held_.end(), stays);
     kept = kept == skipped ? next : std::copy(skipped, next, kept);
     if (next == held_.end()) break;
     Envelope& message = envelopes_[*next];
     if (!healed && !message.follows) observer.OnReleased(message.name, point);
     message.follows = true;
-    if (options_.ordered && IsKeptBack(*next)) {
+    if (IsOrdered(message.name) && IsKeptBack(*next)) {
       *kept++ = *next;
     } else {
       SendOff(*next, now, queue);
@@ -135,7 +148,7 @@ void AnyNetwork::ReleaseHeld(const ReleasePoint& point, bool healed, Time now,
 }
 
 void AnyNetwork::Release(std::uint32_t index, Time now, EventQueue& queue) {
-  if (options_.ordered) {
+  if (IsOrdered(envelopes_[index].name)) {
     envelopes_[index].follows = true;
     return SendFollowers(envelopes_[index].name, now, queue);
   }
@@ -147,7 +160,7 @@ void AnyNetwork::SendOff(std::uint32_t index, Time now, EventQueue& queue) {
   envelopes_[index].held = false;
   IndexAsHeld(index, false);
   Time arrival = now + options_.latency_min;
-  if (options_.ordered) {
+  if (IsOrdered(envelopes_[index].name)) {
     Connections::Link& link = LinkOf(envelopes_[index].name);
     arrival = link.last_arrival = std::max(arrival, link.last_arrival);
   }
@@ -220,6 +233,12 @@ void AnyNetwork::LoseAllTo(NodeId node, Time now, ObserverRef& observer, EventQu
     const bool is_told = slot != own && (is_open(slot, own) || is_open(own, slot));
     LoseAll(slots_.IdOf(slot), node, observer);
     if (is_told) SendNotice(node, slots_.IdOf(slot), now, queue);
+  }
+  for (std::uint32_t index = 0; !stores_.empty() && index < envelopes_.size(); ++index) {
+    const Envelope& message = envelopes_[index];
+    if (!message.in_flight || message.name.to != node || !IsOfStore(message.name)) continue;
+    observer.OnLost(message.name, Loss::kConnectionBroken);
+    TakeOut(index);
   }
 }
 

@@ -8,6 +8,9 @@
 // connection. A crash loses the messages on their way to the node. Messages that the node had sent
 // still arrive, before those of its next incarnation. A protocol can ask to be told of both:
 // ConnectionBroke in core/network.h.
+//
+// An object store is called over HTTP, where each attempt of a call has its own connection. So on
+// its links, messages overtake each other and are lost one by one, even in an ordered network.
 #ifndef STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 #define STAMPEDE_SIM_ENGINE_ANY_NETWORK_H_
 
@@ -19,6 +22,7 @@
 #include <vector>
 
 #include "absl/base/attributes.h"
+#include "stampede/core/groups/layout.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
@@ -59,13 +63,17 @@ class AnyNetwork {
   void Start(const NodeSlots& slots, std::size_t types, const NetworkOptions& options);
   // `types` has an entry for each type of message, and outlives the network.
   void NeverDuplicate(std::span<const bool> types) { arrives_once_ = types; }
+  // Call it after Start().
+  void SetObjectStores(const ClusterLayout& layout);
   bool ordered() const { return options_.ordered; }
+  // Whether the message's link keeps its order.
+  bool IsOrdered(const MessageName& name) const { return options_.ordered && !IsOfStore(name); }
 
   // The state of the run that Send() needs.
   struct SendContext {
     Time now;
     std::uint64_t step = 0;
-    bool healed = false;
+    bool is_quiet = false;  // the adversary is not asked
     const FaultState& faults;
     bool faults_strike = true;  // false only if not faults.StrikesMessages()
   };
@@ -93,7 +101,7 @@ class AnyNetwork {
                 at.faults.SlownessOf(sender, receiver);
     }
     const std::uint64_t packed_name = name.Packed();
-    const MessageFault fault = at.healed ? MessageFault() : adversary.OnSend(name);
+    const MessageFault fault = at.is_quiet ? MessageFault() : adversary.OnSend(name);
     const std::uint64_t draw = queue.DrawOf(packed_name);
     arrival = arrival + Duration(Between(Mix(draw, 1), options_.latency_min.microseconds(),
                                          options_.latency_max.microseconds()));
@@ -123,7 +131,7 @@ class AnyNetwork {
   // Like TakeOut(), for a message that a command drops. Breaks an ordered connection.
   void Lose(std::uint32_t index, Time now, ObserverRef& observer, EventQueue& queue);
 
-  // For ordered networks:
+  // For messages that IsOrdered():
 
   // Called when the event of `index` is due. Swaps the oldest message of the link into slot `index`
   // and removes it from the connection. REQUIRES: the message at `index` is in flight.
@@ -141,8 +149,8 @@ class AnyNetwork {
   // Loses all messages in flight to a node that crashes.
   void LoseAllTo(NodeId node, Time now, ObserverRef& observer, EventQueue& queue);
 
-  // Releases all held messages if the run has healed, else those that the adversary releases.
-  void ReleaseHeld(const ReleasePoint& point, bool healed, Time now, AnyAdversary& adversary,
+  // Releases the held messages that `decider` releases, or all if it is null.
+  void ReleaseHeld(const ReleasePoint& point, bool healed, Time now, Adversary* decider,
                    ObserverRef& observer, EventQueue& queue);
   // Releases one held message. On an ordered network it still waits for earlier held messages.
   void Release(std::uint32_t index, Time now, EventQueue& queue);
@@ -154,6 +162,14 @@ class AnyNetwork {
   void ForEachInFlight(F&& visit) const {
     for (const Envelope& envelope : envelopes_) {
       if (envelope.in_flight) visit(envelope.name, envelope.held, envelope.sent_in_step);
+    }
+  }
+
+  // Calls visit(body) for every message in flight to `to`, in no particular order.
+  template <class F>
+  void ForEachBodyTo(NodeId to, F&& visit) const {
+    for (const Envelope& envelope : envelopes_) {
+      if (envelope.in_flight && envelope.name.to == to) visit(envelope.body);
     }
   }
 
@@ -223,6 +239,7 @@ class AnyNetwork {
 
   // For ordered networks:
 
+  bool IsOfStore(const MessageName& name) const;
   Connections::Link& LinkOf(const MessageName& name);
   std::uint32_t SendInOrder(const MessageName& name, const MessageFault& fault, Time arrival,
                             std::uint64_t step, ObserverRef& observer, EventQueue& queue);
@@ -249,6 +266,7 @@ class AnyNetwork {
   std::vector<std::uint64_t> held_to_;
   std::size_t in_flight_ = 0;
   Connections connections_;  // of an ordered network
+  ReplicaSet stores_;        // whose links have no connection there
 };
 
 }  // namespace stampede

@@ -31,8 +31,9 @@ void AnyWorkload::Start(const RunSettings& settings, std::uint16_t clients,
   insists_on_last_ = settings.insists_on_last;
   bursts_ = 0;
   most_outstanding_ = scripted() ? facts.most_outstanding : options_.outstanding;
-  finished_ = false;
-  operations_ = answers_ = 0;
+  finished_ = is_stopped_ = false;
+  requested_ = InvokeDrawn::Kind::kAny;
+  operations_ = answers_ = acknowledged_writes_ = 0;
   keeps_latencies_ = facts.has_harness;
   latencies_.clear();
   think_key_ = SubKey(options_.salt, "think");
@@ -69,9 +70,22 @@ std::optional<std::size_t> AnyWorkload::KindOf(std::uint16_t client, std::uint64
   return kind;
 }
 
+std::optional<std::size_t> AnyWorkload::CandidateKind(std::uint16_t client, std::uint64_t index,
+                                                      std::uint64_t candidate) const {
+  const std::uint64_t name = index + (candidate << 32);
+  if (total_weight_ == 0 || !options_.is_mix_drawn) return KindOf(client, name);
+  return Below(Draw(kind_key_, name), weights_.size());
+}
+
 bool AnyWorkload::Claim(std::uint16_t client) {
   Progress& progress = clients_[client];
-  if (progress.thinking || !HasRoom(client)) return false;
+  // A scenario whose steps are over asks again for what was given up, and from then on insists.
+  if (insists_on_last_ && finished_ && progress.has_given_up && progress.question == 0 &&
+      progress.script.size() > progress.limit) {
+    progress.limit = progress.script.size();
+    insists_ = true;
+  }
+  if (is_stopped_ || progress.thinking || !HasRoom(client)) return false;
   if (progress.invoked >= Given(progress)) return false;
   progress.thinking = true;
   return true;
@@ -174,6 +188,10 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
     progress.given_up_in_a_row = 0;
   }
   if (ended == progress.outstanding.end()) return;
+  if (!given_up && !progress.reads) {
+    ++acknowledged_writes_;
+    latest_write_ = {client, ended->index};
+  }
   if (keeps_latencies_ && !given_up) latencies_.push_back(now - ended->invoked_at);
   progress.outstanding.erase(ended);
 }
@@ -187,15 +205,22 @@ void AnyWorkload::EndMissedRetries(Time now) {
   }
 }
 
-void AnyWorkload::Finish() {
+void AnyWorkload::Stop() {
+  is_stopped_ = true;
+  for (Progress& client : clients_) client.thinking = false;
+}
+
+void AnyWorkload::Finish(bool requests) {
   finished_ = true;
+  is_stopped_ = false;
+  operations_at_healing_ = operations_;
   for (Progress& client : clients_) {
     if (!scripted()) {
-      client.limit = client.invoked + 1;
+      client.limit = client.invoked + (requests ? 1 : 0);
       continue;
     }
     client.first_attempt = client.invoked + 1;
-    if (insists_on_last_ && client.has_given_up && client.returned == client.limit) {
+    if (insists_ && insists_on_last_ && client.has_given_up && client.returned == client.limit) {
       ++client.limit;
       client.script.push_back(std::size_t{client.script.back()});
     }

@@ -9,11 +9,13 @@
 #include <limits>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/input.h"
 #include "stampede/core/time.h"
+#include "stampede/sim/command.h"
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/run_options.h"
 
@@ -114,9 +116,19 @@ class AnyWorkload {
   std::uint64_t enqueued(std::uint16_t client) const { return clients_[client].script.size(); }
   std::uint64_t invoked(std::uint16_t client) const { return clients_[client].invoked; }
 
-  // From now on every client does one operation more, after the one it may be waiting for. Scripted
-  // clients do the rest of their scripts.
-  void Finish();
+  // The next operation that any client begins is of this kind.
+  void Request(InvokeDrawn::Kind kind) { requested_ = kind; }
+  // How many operations that do not only read were answered.
+  std::uint64_t acknowledged_writes() const { return acknowledged_writes_; }
+
+  // No client begins an operation until Finish().
+  void Stop();
+  // From now on every client does one operation more, if `requests`, after the one it may be
+  // waiting for. Scripted clients do the rest of their scripts.
+  void Finish(bool requests = true);
+  bool is_idle_since_healing() const {
+    return finished_ && !clients_.empty() && operations_ == operations_at_healing_;
+  }
   // After Finish(): whether every client that is not gone or excused has done its last operation.
   // A script counts as far as it has been enqueued.
   bool AllDone() const {
@@ -129,6 +141,11 @@ class AnyWorkload {
  protected:
   std::uint64_t salt() const { return options_.salt; }
   bool insists_on_key() const { return insists_on_key_; }
+  InvokeDrawn::Kind TakeRequestedKind() {
+    return std::exchange(requested_, InvokeDrawn::Kind::kAny);
+  }
+  // Its client and index. REQUIRES: acknowledged_writes() > 0.
+  std::pair<std::uint16_t, std::uint64_t> latest_write() const { return latest_write_; }
   // How many words the texts of two operations have in the same place.
   static int CountCommonWords(const std::string& one, const std::string& other);
   bool IsQuestion(std::uint16_t client, std::uint64_t index) const {
@@ -159,6 +176,9 @@ class AnyWorkload {
   }
   // The kind of the client's index-th operation; nothing where the protocol draws kinds by itself.
   std::optional<std::size_t> KindOf(std::uint16_t client, std::uint64_t index) const;
+  // The same for one of several draws, among which an operation of a requested kind is chosen.
+  std::optional<std::size_t> CandidateKind(std::uint16_t client, std::uint64_t index,
+                                           std::uint64_t candidate) const;
   // What the client waits for, as a sentence; "" if it is done or need not get an answer. `show`
   // gives the text of its index-th operation.
   std::string DescribeWait(std::uint16_t client,
@@ -214,10 +234,15 @@ class AnyWorkload {
   bool insists_on_key_ = false;
   bool insists_on_last_ = false;
   bool finished_ = false;
+  bool is_stopped_ = false;
+  InvokeDrawn::Kind requested_ = InvokeDrawn::Kind::kAny;
+  std::uint64_t acknowledged_writes_ = 0;
+  std::pair<std::uint16_t, std::uint64_t> latest_write_;
   bool goes_on_ = false;
   int bursts_ = 0;  // after faults
   Time question_at_;
   std::uint64_t operations_ = 0;
+  std::uint64_t operations_at_healing_ = 0;
   std::uint64_t answers_ = 0;
   bool keeps_latencies_ = false;
   std::vector<Duration> latencies_;

@@ -19,14 +19,18 @@ namespace {
 using internal::FaultHit;
 using internal::ReportHit;
 
-void ReportSend(NodeId from, NodeId to, AnyNetwork::Sent sent, const FaultState& faults) {
-  if (faults.IsCut(faults.slots().SlotOf(from), faults.slots().SlotOf(to))) {
-    ReportHit({FaultHit::kCut, from, to});
-  } else if (sent.body == AnyNetwork::kNone && sent.copy == AnyNetwork::kNone) {
-    if (!sent.fault.drop) ReportHit({FaultHit::kLossyLink, from, to});
-  } else if (!sent.fault.hold) {
-    ReportHit({FaultHit::kTransit, from, to});
-  }
+// What the faults of its link and nodes have done to a message, if anything.
+std::optional<FaultHit::Kind> HitOfSend(NodeId from, NodeId to, AnyNetwork::Sent sent,
+                                        const FaultState& faults) {
+  const std::size_t sender = faults.slots().SlotOf(from);
+  const std::size_t receiver = faults.slots().SlotOf(to);
+  if (faults.IsCut(sender, receiver)) return FaultHit::kCut;
+  if (sent.body == AnyNetwork::kNone && sent.copy == AnyNetwork::kNone)
+    return sent.fault.drop ? std::nullopt : std::optional(FaultHit::kLossyLink);
+  const Duration delay =
+      faults.node(sender).slow + faults.node(receiver).slow + faults.SlownessOf(sender, receiver);
+  if (sent.fault.hold || delay == Duration()) return std::nullopt;
+  return FaultHit::kTransit;
 }
 
 }  // namespace
@@ -127,10 +131,10 @@ void AnyWorld::ReactToStep(Node& node) {
   // The steps of a machine without processes do not count towards the node's next crash.
   if (!node.up) return static_cast<void>(--node.steps);
   if (turn.summary_changed || input_ == InputKind::kBoot) ReactToChange(node);
-  if (guesses_roles_ && !healed_ && !node.id.is_client()) ReactToGuess(node);
+  if (guesses_roles_ && !is_adversary_done_ && !node.id.is_client()) ReactToGuess(node);
   if (adversary_.has_urgent_crash()) PlanCrashes(window_start());
-  if (CrashPoint crash;
-      !healed_ && adversary_.get().watches_steps() && adversary_.get().CrashInStep(*this, crash))
+  if (CrashPoint crash; !is_adversary_done_ && adversary_.get().watches_steps() &&
+                        adversary_.get().CrashInStep(*this, crash))
     PlanCrash(crash);
   // After a change of members, different clients may be cut off from the replicas.
   if (healed_ && progress_.MembersChanged(nodes(), up_))
@@ -166,7 +170,7 @@ void AnyWorld::ReactToChange(Node& node) {
       progress_.ExcuseClients(scene(), *parts_.workload);
     return;
   }
-  if (guesses_roles_) return;
+  if (guesses_roles_ || is_adversary_done_) return;
   if (turn.summary_changed && adversary_.get().watches_replicas()) {
     adversary_.get().OnReplicaChange(node.id, before, after);
   }
@@ -223,17 +227,22 @@ template <bool kWaited>
     STAMPEDE_CHECK(slots_.Exists(effect.to), internal::kReceiverExists);
     sending_ = kWaited ? MessagePlace{MessagePlace::Among::kHeldBack, node.slot}
                        : MessagePlace{MessagePlace::Among::kEffects, effect.index};
-    const AnyNetwork::Sent sent = parts_.network->Send(
-        node.id, effect.to, effect.which, {now_, step_, healed_, faults_, faults_strike_},
-        adversary_, *parts_.observer, queue_);
+    const AnyNetwork::Sent sent =
+        parts_.network->Send(node.id, effect.to, effect.which,
+                             {now_, step_, is_adversary_done_, faults_, faults_strike_}, adversary_,
+                             *parts_.observer, queue_);
     if constexpr (kWaited) {
       nodes().PostHeldBack(node.slot, sent.body, sent.copy);
     } else {
       if (sent.copy != AnyNetwork::kNone) nodes().PostCopy(effect.index, sent.copy);
       if (sent.body != AnyNetwork::kNone) nodes().Post(effect.index, sent.body);
     }
-    if (faults_strike_ && internal::fault_hit_listener != nullptr) [[unlikely]]
-      ReportSend(node.id, effect.to, sent, faults_);
+    if (faults_strike_ && (has_files_ || internal::fault_hit_listener != nullptr)) [[unlikely]] {
+      if (const auto hit = HitOfSend(node.id, effect.to, sent, faults_)) {
+        ReportHit({*hit, node.id, effect.to});
+        NoteSymptom(*hit);
+      }
+    }
     if (!sent.fault.quiet()) CountMessageFault(node.id, effect.to, MessageFault(sent.fault));
   } else if (effect.kind == EffectKind::kSetTimer) {
     nodes().coverage().OnTimer(node.id, effect.which, /*runs_out=*/false);
@@ -296,7 +305,8 @@ void AnyWorld::FinishUnusualStep(Node& node) {
   }
   if (std::exchange(nodes().turn().crashed, false))
     Crash(node, node.crash.loss, node.crash.down, node.crash.tear);
-  if (role_changed_ && parts_.network->held() > 0 && !healed_) ReleaseHeld(RoleChange(node));
+  if (role_changed_ && parts_.network->held() > 0 && !is_adversary_done_)
+    ReleaseHeld(RoleChange(node));
   if (!node.id.is_client()) return;
   // A client may have several operations outstanding.
   if (input_ == InputKind::kBoot || (input_ == InputKind::kInvoke && node.up))
@@ -319,6 +329,8 @@ void AnyWorld::ScheduleEndOfSync(Node& node) {
   DiskQueue& disk = node.disk;
   disk.sync_done = now_ + settings().disk_latency + faults_.node(node.slot).disk_slow;
   ReportHit({FaultHit::kSlowDisk, node.id});
+  if (has_files_ && faults_.node(node.slot).disk_slow != Duration())
+    NoteSymptom(FaultHit::kSlowDisk);
   queue_.Schedule(disk.sync_done, PackedName(NameKind::kSync, node.id, 0, disk.syncs),
                   EventKind::kDisk, node.slot);
 }
@@ -349,6 +361,7 @@ inline bool AnyWorld::PutOffWhilePaused(const Scheduled& event, std::size_t slot
   if (!faults_.node(slot).paused) [[likely]]
     return false;
   ReportHit({FaultHit::kPause, states_[slot].id});
+  NoteSymptom(FaultHit::kPause);
   paused_events_.push_back(event);
   return true;
 }
@@ -389,11 +402,12 @@ void AnyWorld::TakeTimer(Node& node, std::uint32_t place) {
       return false;
     }
   }
-  if (network.ordered() && envelope.in_flight) network.PutOldestFirst(event.index());
+  if (network.IsOrdered(envelope.name) && envelope.in_flight) network.PutOldestFirst(event.index());
   if (!network.Arrive(event.index())) return false;
   if (!node.takes_steps()) {
     parts_.observer->OnLost(envelope.name, Loss::kReceiverDown);
-    if (network.ordered()) network.Break(envelope.name, now_, *parts_.observer, queue_);
+    if (network.IsOrdered(envelope.name))
+      network.Break(envelope.name, now_, *parts_.observer, queue_);
     return false;
   }
   StepWithMessage(node, envelope);
@@ -439,16 +453,29 @@ void AnyWorld::TakeInvocation(Node& client) {
            [number](AnyNodes& all) { all.Invoke(number); });
 }
 
+bool AnyWorld::IsSyncBlocked(const Node& node) const {
+  const NodeFaults& faults = faults_.node(node.slot);
+  return faults.paused || faults.disk_hung || (faults.disk_full && !nodes().SyncsOnFullDisk());
+}
+
 // Makes the writes durable, emits waiting effects up to the next sync, and gives the node Synced.
 bool AnyWorld::EndSync(const Scheduled& event) {
   Node& node = states_[event.index()];
   DiskQueue& disk = node.disk;
   if (!node.up || !disk.syncing || disk.sync_done != now_)
     return false;  // a crash has discarded it
-  if (const NodeFaults& faults = faults_.node(node.slot);
-      faults.disk_full || faults.disk_hung || faults.paused) {
-    for (const auto kind : {FaultHit::kFullDisk, FaultHit::kHungDisk, FaultHit::kPause})
+  if (IsSyncBlocked(node)) {
+    const NodeFaults& faults = faults_.node(node.slot);
+    if (faults.disk_full && !nodes().SyncsOnFullDisk()) {
+      ReportHit({FaultHit::kFullDisk, node.id});
+      NoteSymptom(FaultHit::kNoSpace);
+    }
+    for (const auto& [kind, is_on] : {std::pair(FaultHit::kHungDisk, faults.disk_hung),
+                                      std::pair(FaultHit::kPause, faults.paused)}) {
+      if (!is_on) continue;
       ReportHit({kind, node.id});
+      NoteSymptom(kind);
+    }
     disk.put_off = true;
     paused_events_.push_back(event);
     return false;
@@ -482,7 +509,8 @@ bool AnyWorld::BootNode(Node& node) {
       up_.Add(node.id);
       nodes().End(node.slot, step_ + 1, now_);
       nodes().Renew(node.slot);
-      healed_ ? progress_.NoteRunning(scene()) : adversary_.OnRestart(node.id);
+      if (healed_) progress_.NoteRunning(scene());
+      if (!is_adversary_done_) adversary_.OnRestart(node.id);
     }
   }
   cause_.step = 0;

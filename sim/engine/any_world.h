@@ -55,6 +55,8 @@ class RunState {
   std::uint64_t step_ = 0;
   std::uint64_t fingerprint_ = 0;
   bool healed_ = false;
+  bool is_adversary_done_ = false;  // the run idles, or has healed
+  Time idle_faults_end_;
   std::uint64_t healed_after_ = 0;
   std::uint64_t latest_copy_ = 0;
   internal::ExamStage exam_;
@@ -133,8 +135,9 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
 
   // Ends all faults except those that the adversary makes lasting. A node that crashed for good
   // stays down. The network becomes quiet, clocks run at the true rate, and held messages are
-  // released. Every client does one more operation, then stops.
-  void Heal();
+  // released. Every client does one more operation, then stops. Without `requests`, no client does,
+  // and no fault lasts.
+  void Heal(bool requests = true);
 
   // Calls P::End on each replica after the run, as one more step of that replica. If such a step is
   // known to end the process, End() skips it and returns its node.
@@ -155,6 +158,9 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   Time now() const { return now_; }
   std::uint64_t steps() const { return step_; }
   bool healed() const { return healed_; }
+  // See sim/post_recovery/idle_check.h.
+  bool idles() const { return is_adversary_done_ && !healed_; }
+  Time idle_faults_end() const { return idle_faults_end_; }
   std::uint64_t healed_after() const { return healed_after_; }  // steps. REQUIRES: healed()
   // See Observation::calm_since. REQUIRES: the protocol has bounds for its leaders.
   Time calm_since() const { return network().held() > 0 ? Time(Calm::kNever) : calm_.since(); }
@@ -332,6 +338,7 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   std::uint64_t TearOf(const Node& node, DiskLoss loss, std::uint64_t chosen) const;
   ReleasePoint RoleChange(const Node& node) const;
   void BeginWindow(std::uint64_t window);
+  void BeginIdling();
   void ApplyFaults();
   void ReleaseHeld(const ReleasePoint& point);
   void Resume(const Scheduled& event);
@@ -339,6 +346,12 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   void ResumeAtWindow();
   void CountMessageFault(NodeId from, NodeId to, const MessageFault& fault);
   WhoMustProgress::Scene scene() const { return {nodes(), settings(), faults_, up_}; }
+  // Notes for coverage that a fault which the World applies has had its effect.
+  void NoteSymptom(internal::FaultHit::Kind kind) {
+    nodes().coverage().OnSymptoms(internal::SymptomOf(kind), healed_);
+  }
+  // Whether the node's faults keep its sync from completing.
+  bool IsSyncBlocked(const Node& node) const;
   // Calls count(coverage, replicas).
   template <class Count>
   void Cover(const Count& count) {

@@ -10,6 +10,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/run_position.h"
+#include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/waits.h"
 #include "stampede/sim/guarantee_table.h"
@@ -40,6 +41,7 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   next_look_ = 0;
   storm_ = internal::StormWatch(size.replicas, size.clients, options.liveness_bound);
   if (!checks_->demands_liveness()) storm_.GrantLittle();
+  idle_ = {};
   post_recovery_.Start(options.exam);
   checks_->Start(options);
   world_->Start(options, seed);
@@ -136,16 +138,32 @@ void CheckedRun::GoOn(bool driven, std::uint64_t until) {
     if (!Do(BeginExam{})) EndAsDone();
     return;
   }
-  if (!world_->healed() && world_->steps() >= fault_events_) world_->Heal();
+  if (!world_->healed() && !world_->idles() && world_->steps() >= fault_events_)
+    EndFaultsUnrecorded();
   if (world_->healed() && world_->steps() >= LastStep()) return EndWith(Ending::kBrief);
   const auto is_directed = [this] {
-    return !world_->healed() && world_->steps() >= adversary().get().directs_from();
+    return world_->idles() ||
+           (!world_->healed() && world_->steps() >= adversary().get().directs_from());
+  };
+  const auto direct = [this] {
+    world_->idles() ? idle_.Advance(*this) : adversary().get().Direct(*this);
   };
   if (!driven && post_recovery_.is_under_way()) return Wait(AnyWorld::kForever);
-  if (!driven) return is_directed() ? adversary().get().Direct(*this) : Hurry(until);
+  const Vocabulary& words = world_->nodes().facts().vocabulary;
+  const bool may_act =
+      words.actions > 0 && !StepsAreOpaque(words) && !world_->healed() && !world_->idles();
+  const auto acts = [this, steps = world_->steps()] {
+    adversary().get().StartAction(*this);
+    return world_->steps() != steps;
+  };
+  if (!driven) {
+    if (may_act && acts()) return;
+    return is_directed() ? direct() : Hurry(may_act ? world_->steps() + 1 : until);
+  }
   switch (AskDriver()) {
     case DriverAct::kPassed:
-      return is_directed() ? adversary().get().Direct(*this) : Wait(AnyWorld::kForever);
+      if (may_act && acts()) return;
+      return is_directed() ? direct() : Wait(AnyWorld::kForever);
     case DriverAct::kActed: return;
     case DriverAct::kDone: return EndAsDone();
     case DriverAct::kStuck: return EndWith(Ending::kStuck);
@@ -237,9 +255,23 @@ void CheckedRun::Examine(bool is_quiet) {
     Violate(*std::move(violation));
 }
 
+bool CheckedRun::IsIdleCheckDue() const {
+  return world_->settings().idle_faults > Duration() && !world_->idles() &&
+         checks_->ComparesReplicas();
+}
+
+void CheckedRun::EndFaults() {
+  Do(HealAll{IsIdleCheckDue() ? HealAll::How::kAfterIdling : HealAll::How::kNow});
+}
+
+// For the moments at which a replay heals by itself too, and so needs no command for that.
+void CheckedRun::EndFaultsUnrecorded() {
+  IsIdleCheckDue() ? EndFaults() : world_->Heal();
+}
+
 // Called when no event is left.
 void CheckedRun::HealOrEnd() {
-  if (!world_->healed()) return world_->Heal();
+  if (!world_->healed()) return EndFaultsUnrecorded();
   if (auto violation = post_recovery_.CheckSilence(*world_)) return Violate(*std::move(violation));
   if (post_recovery_.is_under_way() && AdvanceBefore(AnyWorld::kForever))
     return;  // a timer was released
@@ -342,6 +374,7 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
     std::string wait = world_->nodes().DescribeWait(c);
     if (!wait.empty()) lines.push_back(std::move(wait));
   }
+  const bool waits = !lines.empty() || violation.invariant != "convergence";
   // Each replica gets its share of the lines, and tells the likeliest cause first.
   constexpr std::size_t kMostThreadLines = 6;
   const std::size_t each = std::max<std::size_t>(kMostThreadLines / world_->slots().replicas, 1);
@@ -351,15 +384,34 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
     for (const std::string& line : std::span(threads).first(std::min(threads.size(), each)))
       lines.push_back(id.ToString() + ": " + line);
   }
-  const std::string faults = internal::DescribeFaults(world_->faults());
-  lines.push_back(faults.empty() ? "no node or link fault is active"
-                                 : "faults still active: " + faults);
+  const Vocabulary& words = world_->nodes().facts().vocabulary;
+  if (IsFloodControl(world_->faults(), words)) {
+    absl::StrReplaceAll({{", with permanent faults", ""}}, &violation.summary);
+    lines.insert(lines.begin(), std::string(kFloodControlText));
+  } else if (const std::string faults = internal::DescribeFaults(world_->faults());
+             !faults.empty()) {
+    lines.push_back("faults still active: " + faults);
+  } else if (waits) {
+    lines.emplace_back("no node or link fault is active");
+  }
+  // Where runs are fast, a finding tells by experiment whether it needs these faults.
+  if (RunsAreSlow(words) && world_->healed()) {
+    if (const std::string off = internal::HowToTurnOffPermanentFaults(*world_); !off.empty())
+      lines.push_back(off);
+  }
   if (const Duration latency = world_->settings().network.latency_min;
       latency > world_->nodes().Timeout()) {
     lines.push_back("each message takes at least " + ShowDuration(latency) +
                     ", so timeouts must grow from " + ShowDuration(world_->nodes().Timeout()) +
                     " until they outlast a round trip");
   }
+  if (violation.invariant == "convergence" && world_->workload().is_idle_since_healing())
+    lines.push_back(std::string("no client has sent a new request since healing") +
+                    (checks_->guarantees()
+                             .With(world_->settings().guarantees)
+                             .Has(Guarantee::kConvergesWhenIdle)
+                         ? ", and the protocol guarantees converges-when-idle"
+                         : ""));
   if (post_recovery_.is_under_way()) {
     lines.push_back(
         "the post-recovery check found this: the cluster had recovered, and was left idle for up "
@@ -385,6 +437,12 @@ void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) 
   checks_->AddGuaranteeUse(use);
   post_recovery_.AddGuaranteeUse(use);
   const Guarantees on = checks_->guarantees().With(world_->settings().guarantees);
+  if (idle_.has_compared()) use.Applies(Guarantee::kConvergesWhenIdle, on);
+  // A run that completes shows that the replicas could converge, and that requests made them.
+  if (is_complete && idle_.stayed_apart() && !on.Has(Guarantee::kConvergesWhenIdle))
+    notes.Note(CaveatKind::kApartWhenIdle);
+  if (use.has_unequal_commits) notes.Note(CaveatKind::kUnequalCommits);
+  if (use.has_applied_twice) notes.Note(CaveatKind::kAppliedTwice);
   if (use.shares_term) notes.Note(CaveatKind::kSharedTerm);
   for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
     const auto one = static_cast<Guarantee>(i);

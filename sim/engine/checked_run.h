@@ -12,6 +12,7 @@
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/engine/storm_watch.h"
+#include "stampede/sim/post_recovery/idle_check.h"
 #include "stampede/sim/post_recovery/post_recovery_check.h"
 #include "stampede/sim/run_control.h"
 #include "stampede/sim/run_outcome.h"
@@ -61,6 +62,8 @@ class CheckedRun {
   bool Do(const Command& command);
   bool Invoke(const InvokeOperation& command, absl::FunctionRef<void()> enqueue);
   void DrainDisks();
+  // For adversaries that are done. Heals the run, after its idle check if it has one.
+  void EndFaults();
   // Advances the World by one step, or up to `end`. If `end` is unlimited and no event is left, the
   // run heals, or ends if it has already healed.
   void Wait(Time end);
@@ -84,6 +87,8 @@ class CheckedRun {
 
   void GoOn(bool driven, std::uint64_t until);
   std::uint64_t LastStep() const;
+  bool IsIdleCheckDue() const;
+  void EndFaultsUnrecorded();
   void Hurry(std::uint64_t until);
   void Check();
   void CheckClosely(bool holds);
@@ -112,6 +117,7 @@ class CheckedRun {
   std::uint64_t latest_step_ = 0;  // the step at which the time `latest_` was first seen
   std::uint64_t next_look_ = 0;    // the next step at which CheckThatItEnds() runs
   internal::StormWatch storm_;
+  internal::IdleCheck idle_;
   PostRecoveryCheck post_recovery_;
 };
 

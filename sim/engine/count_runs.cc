@@ -1,15 +1,19 @@
 #include "stampede/sim/engine/count_runs.h"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "stampede/core/hash.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
+#include "stampede/sim/caveat_kind.h"
 
 namespace stampede {
 namespace {
+
+using internal::FaultHit;
 
 void AddCounts(std::span<const std::uint64_t> counts, std::vector<Tally>& totals) {
   for (std::size_t i = 0; i < totals.size(); ++i) totals[i].Add(counts[i]);
@@ -22,6 +26,61 @@ void KeepPerformance(const CheckedRun& run, const SeededAdversary& adversary, Pe
   if (!measured.Outranks(kept)) return;
   measured.stable = Latencies::Of(run.any_checks().StableLatencies());
   kept = measured;
+}
+
+// What shows that a fault has reached the code under test. Nothing for the faults that are counted
+// only when they do, such as a dropped message, and for those of clocks, which move all timers.
+std::optional<FaultHit::Kind> SymptomOfFault(FaultKind kind) {
+  using enum FaultKind;
+  if (IsCut(kind)) return FaultHit::kCut;
+  switch (kind) {
+    case kLastingIsolation:
+    case kLastingOneWayIsolation:
+    case kLastingCuts: return FaultHit::kCut;
+    case kSlowNode:
+    case kSlowLink:
+    case kLastingSlowNode: return FaultHit::kTransit;
+    case kLastingLoss: return FaultHit::kLossyLink;
+    case kLastingPause: return FaultHit::kPause;
+    case kLastingStop: return FaultHit::kStop;
+    case kLastingHungDisk: return FaultHit::kHungDisk;
+    case kSlowDisk: return FaultHit::kSlowDisk;
+    case kFullDisk: return FaultHit::kNoSpace;
+    case kClockSetBack: return FaultHit::kClockSetBack;
+    case kStall: return FaultHit::kStall;
+    case kCrash: return FaultHit::kCrash;
+    case kRestart:
+    case kTargetedCrash: return FaultHit::kRestart;
+    case kKill: return FaultHit::kKill;
+    case kGarbage: return FaultHit::kGarbage;
+    case kRot: return FaultHit::kRot;
+    default: break;
+  }
+  const internal::FaultField& field = internal::RowOf(kind).field;
+  return field.missed != nullptr ? std::optional(field.hit) : std::nullopt;
+}
+
+// For each fault type that the run has injected, whether the nodes have met it. Pure steps have no
+// calls that a fault could miss, other than those of an object store.
+internal::RunNotes NotesOnSymptoms(const AnyNodes& nodes, std::span<const std::uint64_t> injected) {
+  const internal::Symptoms after_healing = nodes.coverage().symptoms(/*healed=*/true);
+  const internal::Symptoms ever = after_healing | nodes.coverage().symptoms(/*healed=*/false);
+  internal::RunNotes notes;
+  for (const internal::FaultRow& row : internal::kFaultTable) {
+    if (injected[static_cast<std::size_t>(row.kind)] == 0 ||
+        (!nodes.facts().has_files && row.needs != internal::FaultNeeds::kObjectStore))
+      continue;
+    if (const std::optional<FaultHit::Kind> symptom = SymptomOfFault(row.kind)) {
+      const internal::Symptoms met = IsLasting(row.kind) ? after_healing : ever;
+      notes.Note(internal::CaveatKind::kNoSymptom, row.name,
+                 (met & internal::SymptomOf(*symptom)) != 0);
+    }
+  }
+  if ((ever & internal::SymptomOf(FaultHit::kBacklog)) != 0) {
+    notes.Note(internal::CaveatKind::kNoFullConnection, "",
+               (ever & internal::SymptomOf(FaultHit::kFullBacklog)) != 0);
+  }
+  return notes;
 }
 
 }  // namespace
@@ -65,6 +124,9 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
   }
   totals.cuts.Add(cuts);
   totals.notes.Add(outcome.notes);
+  if (const AnyNodes& nodes = run.any_world().nodes();
+      nodes.facts().has_files || nodes.facts().has_object_store)
+    totals.notes.Add(NotesOnSymptoms(nodes, counts));
   totals.halted += outcome.halted() ? 1 : 0;
   totals.brief += outcome.ending == Ending::kBrief ? 1 : 0;
   if (outcome.undecided) {

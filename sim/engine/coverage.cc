@@ -7,6 +7,7 @@ namespace stampede {
 void AnyCoverageCounter::Start(const NodeSlots& slots, const ProtocolFacts& facts,
                                const ClusterLayout& layout) {
   slots_ = slots;
+  symptoms_ = {};
   statuses_ = facts.statuses.size();
   counts_.marks.assign(facts.marks.size(), 0);
   counts_.measures.assign(facts.marks.size(), {});

@@ -12,6 +12,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/fields.h"
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
 #include "stampede/sim/engine/protocol_facts.h"
@@ -80,6 +81,10 @@ class AnyCoverageCounter {
     }
   }
 
+  // The symptoms of faults that the nodes have met, before healing or after it.
+  void OnSymptoms(internal::Symptoms met, bool healed) { symptoms_[healed ? 1 : 0] |= met; }
+  internal::Symptoms symptoms(bool healed) const { return symptoms_[healed ? 1 : 0]; }
+
   // Counts a message fault for both the sender and the receiver.
   void OnMessageFault(NodeId from, NodeId to, const MessageFault& fault, const Replicas& replicas);
   void OnCrashInStep(std::uint64_t input, std::span<const Effect> effects, std::size_t done) {
@@ -108,6 +113,7 @@ class AnyCoverageCounter {
   bool counts_all_ = false;  // else only crashes, which is enough without statuses and roles
   std::array<std::uint16_t, 64> role_at_{};  // by replica: where its role begins in `by_role`
   Coverage counts_;
+  std::array<internal::Symptoms, 2> symptoms_{};
 };
 
 }  // namespace stampede

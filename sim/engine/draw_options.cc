@@ -246,7 +246,7 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
   // For Raft and VSR, stragglers cost events and found nothing that other strategies miss.
   if (facts.has_object_store && named == Strategy::kWalks && !settings.strategy.has_value() &&
       !MissingFor(Strategy::kStragglers, settings.profile.faults).has_value() &&
-      Chance(SubKey(seed, "straggler"), kMillion / 2))
+      Chance(SubKey(seed, "straggler"), kMillion / 4))
     return Strategy::kStragglers;
   if (settings.has_liars && named == Strategy::kWalks && !settings.strategy.has_value() &&
       !MissingFor(Strategy::kRounds, settings.profile.faults).has_value() &&
@@ -346,6 +346,7 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
                       facts.draws_kinds && (shape.drawn_mix || !facts.draws_operations));
   run.workload.mix =
       drawn ? DrawMixOf(Draw(key, 10), facts.operation_kinds) : settings.workload.weights;
+  run.workload.is_mix_drawn = drawn;
   if (drawn && shape.two_kinds && facts.operation_kinds.size() > 2)
     run.workload.mix = DrawTwoKinds(Draw(key, 10), facts.operation_kinds);
   if (drawn && shape.one_kind && !facts.operation_kinds.empty())
@@ -396,6 +397,12 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   if (strategy == Strategy::kSprints && run.calm_events == 0 && settings.checks_liveness &&
       !settings.profile.latency.has_value())
     DrawSlowNetwork(Draw(key, 23), options);
+  // Binaries report nothing to compare, and liars go on until healing.
+  if (run.calm_events == 0 && facts.has_clients && !RunsAreSlow(facts.vocabulary) &&
+      run.byzantine.replicas.empty() && run.byzantine.twins.empty() &&
+      Chance(Draw(key, 24), kMillion / 3))
+    run.idle_faults =
+        std::min(options.Timeout() * LogBetween(Draw(key, 25), 1, 15), Seconds(3'600));
   if (load != nullptr) TakeLoad(*load, settings, options);
 }
 

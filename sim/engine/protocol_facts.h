@@ -83,6 +83,12 @@ inline constexpr auto kMessageNamesOf = [] {
   }
 }();
 
+template <class P>
+constexpr std::uint8_t CountActionsOf() {
+  if constexpr (requires { P::kHostedActions; }) return P::kHostedActions.size();
+  return 0;
+}
+
 }  // namespace internal
 
 template <class P>
@@ -95,7 +101,8 @@ inline constexpr ProtocolFacts kFactsOf = {
                    RolesOf<P>(),
                    0,
                    {},
-                   kVersionsOf<P>},
+                   kVersionsOf<P>,
+                   internal::CountActionsOf<P>()},
     .marks = internal::kNamesOf<MarkOf<P>>,
     .statuses = internal::kNamesOf<StatusOf<P>>,
     .knobs = internal::kNamesOf<KnobOf<P>>,

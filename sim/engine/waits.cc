@@ -1,10 +1,13 @@
 #include "stampede/sim/engine/waits.h"
 
+#include <set>
 #include <vector>
 
 #include "absl/strings/str_join.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/faults/faults.h"
 
 namespace stampede::internal {
@@ -33,6 +36,28 @@ std::string DescribeFaults(const FaultState& faults) {
   std::vector<std::string> texts;
   for (const TimedFault& fault : Unite(FaultsIn(faults))) texts.push_back(Visit(describe, fault));
   return absl::StrJoin(texts, "; ");
+}
+
+std::string HowToTurnOffPermanentFaults(const AnyWorld& world) {
+  std::set<std::string> kinds;
+  if (!IsFloodControl(world.faults(), world.nodes().facts().vocabulary)) {
+    const std::vector<TimedFault> faults = FaultsIn(world.faults());
+    for (const TimedFault& fault : faults) {
+      const std::string kind =
+          "lasting-" + Visit([](const auto& one) { return std::string(one.kName); }, fault);
+      if (ParseEnum<FaultKind>(kind).has_value()) kinds.insert(kind);
+    }
+    if (!faults.empty() && kinds.empty()) kinds.insert("lasting");
+  }
+  std::string down;
+  for (const NodeId id : ReplicaSet::First(world.slots().replicas)) {
+    if (world.IsUp(id) || world.WillRestart(id)) continue;
+    down += id.ToString() + " is down permanently; ";
+    kinds.insert("crash");
+  }
+  if (kinds.empty()) return "";
+  return down + "if your system need not survive that, hunt with --no-faults " +
+         absl::StrJoin(kinds, ",");
 }
 
 }  // namespace stampede::internal

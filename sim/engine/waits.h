@@ -7,6 +7,7 @@
 #include "stampede/sim/faults/fault_state.h"
 
 namespace stampede {
+class AnyWorld;
 class CheckedRun;
 }  // namespace stampede
 
@@ -17,6 +18,8 @@ bool WaitsOnlyForRestart(const CheckedRun& run);
 
 // "cut r0->r1, r2->r1; slow-node r3 by 5ms", or "" if there is no fault.
 std::string DescribeFaults(const FaultState& faults);
+// Names the flag that keeps them out of a hunt; "" if there are none. REQUIRES: the run has healed.
+std::string HowToTurnOffPermanentFaults(const AnyWorld& world);
 
 }  // namespace stampede::internal
 

@@ -13,6 +13,25 @@ bool IsOutOfService(const NodeFaults& node) {
   return node.paused || node.stopped || node.disk_hung || node.lost_replies;
 }
 
+// The fault model keeps slow replicas to a minority of all, which may not be a minority of the
+// voters. With the voters r0 and r1, a slow r0 delays each commit and each check of the quorum.
+bool VotersNeedSlowNode(const WhoMustProgress::Scene& scene) {
+  ReplicaSet fast;
+  for (const NodeId id : scene.up) {
+    if (scene.faults.node(id.index()).slow == Duration()) fast.Add(id);
+  }
+  const auto summaries = scene.nodes.summaries();
+  const ReplicaSet all = ReplicaSet::First(summaries.size());
+  const auto lacks_majority = [fast, all](ReplicaSet some) {
+    return !some.empty() && some != all && 2 * (some & fast).size() <= some.size();
+  };
+  const ReplicaSet voters = internal::NewestVoters(summaries, scene.up);
+  // Nobody tells a removed replica what has become of its pending change.
+  return lacks_majority(voters) || std::any_of(voters.begin(), voters.end(), [&](NodeId id) {
+           return lacks_majority(summaries[id.index()].pending_voters);
+         });
+}
+
 // Computes which nodes reach each other if the scene's faults last.
 void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connectivity) {
   const NodeSlots& slots = scene.nodes.slots();
@@ -24,6 +43,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
   if (!faults.lossy_links().empty()) connectivity.SetLosing();
   // A link counts as slow unless a round trip takes less than half a timeout.
   const Duration late(scene.nodes.Timeout().microseconds() / 4);
+  const bool needs_slow_node = VotersNeedSlowNode(scene);
   for (std::size_t a = 0; a < slots.nodes(); ++a) {
     const std::size_t others = a < slots.replicas ? slots.nodes() : slots.replicas;
     for (std::size_t b = 0; b < others; ++b) {
@@ -35,7 +55,8 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
         if (scene.settings.network.ordered) connectivity.Lossy(slots.IdOf(b), slots.IdOf(a));
       }
       if (from.slow + to.slow + faults.SlownessOf(a, b) >= late || from.disk_slow >= late ||
-          from.disk_full || IsOutOfService(from)) {
+          from.disk_full || IsOutOfService(from) ||
+          (needs_slow_node && from.slow + to.slow > Duration())) {
         connectivity.Slow(slots.IdOf(a), slots.IdOf(b));
       }
     }

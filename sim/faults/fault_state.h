@@ -20,7 +20,7 @@ namespace stampede {
 // The faults of one node at one virtual time.
 struct NodeFaults {
   bool paused = false;                 // the node takes no steps; its events wait
-  bool disk_full = false;              // no sync of the node completes
+  bool disk_full = false;              // files cannot grow, and see AnyNodes::SyncsOnFullDisk
   Duration slow;                       // added to the latency of all messages to and from it
   Duration disk_slow;                  // added to the latency of new syncs
   std::int64_t clock_rate = kMillion;  // per million
@@ -39,10 +39,14 @@ struct NodeFaults {
   bool store_errors_after = false;
   bool store_throttling = false;
   bool store_stale_lists = false;
+  bool store_short_pages = false;
+  bool store_empty_pages = false;
+  bool store_conflicts = false;
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
                   read_errors, short_writes, sync_errors, resets, fragments, full_buffers,
                   clock_set_back, stopped, lost_replies, disk_hung, store_errors_before,
-                  store_errors_after, store_throttling, store_stale_lists)
+                  store_errors_after, store_throttling, store_stale_lists, store_short_pages,
+                  store_empty_pages, store_conflicts)
 
   bool IsNone() const {  // branch-free: called for every node in every window
     static constexpr NodeFaults kNone;

@@ -66,6 +66,9 @@ enum class FaultKind : std::uint8_t {
   kStoreErrorsAfter = 48,
   kStoreThrottling = 49,
   kStoreStaleLists = 50,
+  kStoreShortPages = 51,
+  kStoreEmptyPages = 52,
+  kStoreConflicts = 53,
 };
 
 namespace internal {
@@ -181,7 +184,7 @@ inline constexpr auto kFaultTable = [] {
       {kSlowDisk, "slow-disk", kDisk, kPartial, kNoCause, "",
        "a node's disk takes longer to make things durable", &NodeFaults::disk_slow},
       {kFullDisk, "full-disk", kDisk, kPartial, kCause, "",
-       "a node's disk makes nothing durable until it has room again",
+       "a node's disk is full: files cannot grow, and syncs wait, except in binaries",
        {&NodeFaults::disk_full, FaultHit::kFullDisk, "$1 $2 full", "hit no write or sync"}},
       {kCrash, "crash", kNothing, kOutage, kNoCause, "",
        "a node crashes permanently, possibly half-way through a step", kNoField},
@@ -243,7 +246,7 @@ inline constexpr auto kFaultTable = [] {
       {kStall, "stall", kThreads, kPartial, kCause, "",
        "a thread of a binary stops for a moment, while the node's other threads continue", kNoField},
       {kAction, "action", kActions, kPartial, kCause, "",
-       "an operator runs a command that the cluster file names", kNoField},
+       "an operator starts an action that the cluster file or the project declares", kNoField},
       {kStop, "stop", kServers, kOutage, kCause, "",
        "a server's processes stop, as by SIGSTOP, while its kernel accepts connections and data",
        {&NodeFaults::stopped, FaultHit::kStop, "the processes of $0 are stopped", "delayed no process"}},
@@ -273,6 +276,15 @@ inline constexpr auto kFaultTable = [] {
       {kStoreStaleLists, "store-stale-lists", kObjectStore, kPartial, kCause, "",
        "lists of the object store miss recent puts and deletes, if its role allows it",
        {&NodeFaults::store_stale_lists, FaultHit::kStoreStaleList, "the lists of $0 are stale", "changed no list"}},
+      {kStoreShortPages, "store-short-pages", kObjectStore, kPartial, kCause, "",
+       "pages of the object store's lists are short although more keys follow, if its role allows it",
+       {&NodeFaults::store_short_pages, FaultHit::kStoreShortPage, "$0 $2 returning short pages", "shortened no page"}},
+      {kStoreEmptyPages, "store-empty-pages", kObjectStore, kPartial, kCause, "",
+       "pages of the object store's lists are empty and truncated, if its role allows it",
+       {&NodeFaults::store_empty_pages, FaultHit::kStoreEmptyPage, "$0 $2 returning empty pages", "emptied no page"}},
+      {kStoreConflicts, "store-conflicts", kObjectStore, kPartial, kCause, "",
+       "a conditional put that overlaps another write of its key gets a 409, if the store's role allows it",
+       {&NodeFaults::store_conflicts, FaultHit::kStoreConflict, "concurrent writes to $0 conflict", "rejected no concurrent put"}},
   });
   // clang-format on
 }();

@@ -189,7 +189,7 @@ struct SlowDisk {  // syncs of the nodes take `by` longer
   bool IsValid() const { return IsDelay(by); }
 };
 
-struct FullDisk {  // nothing that the nodes write becomes durable
+struct FullDisk {  // files cannot grow, and records do not become durable
   static constexpr std::string_view kName = "full-disk";
   std::vector<NodeId> nodes;
   STAMPEDE_FIELDS(FullDisk, nodes)
@@ -350,6 +350,33 @@ struct StoreStaleLists {
   static std::vector<StoreStaleLists> In(const FaultState& state);
 };
 
+struct StoreShortPages {
+  static constexpr std::string_view kName = "store-short-pages";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreShortPages, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreShortPages> In(const FaultState& state);
+};
+
+struct StoreEmptyPages {
+  static constexpr std::string_view kName = "store-empty-pages";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreEmptyPages, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreEmptyPages> In(const FaultState& state);
+};
+
+struct StoreConflicts {
+  static constexpr std::string_view kName = "store-conflicts";
+  std::vector<NodeId> nodes;
+  STAMPEDE_FIELDS(StoreConflicts, nodes)
+
+  void Apply(FaultState& state) const;
+  static std::vector<StoreConflicts> In(const FaultState& state);
+};
+
 struct ClockDrift {  // the nodes' clocks advance by `rate` microseconds per second
   static constexpr std::string_view kName = "clock-drift";
   std::vector<NodeId> nodes;
@@ -433,14 +460,13 @@ struct Stall {
 
 }  // namespace fault
 
-using TimedFault =
-    std::variant<fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink,
-                 fault::SlowDisk, fault::FullDisk, fault::ClockDrift, fault::ClockJump,
-                 fault::ReadErrors, fault::ShortWrites, fault::LossyLink, fault::SyncErrors,
-                 fault::Resets, fault::Fragments, fault::FullBuffers, fault::ClockSetBack,
-                 fault::RandomStalls, fault::Stall, fault::Stop, fault::LostReplies,
-                 fault::HungDisk, fault::StoreErrorsBefore, fault::StoreErrorsAfter,
-                 fault::StoreThrottling, fault::StoreStaleLists>;
+using TimedFault = std::variant<
+    fault::Cut, fault::Partition, fault::Pause, fault::SlowNode, fault::SlowLink, fault::SlowDisk,
+    fault::FullDisk, fault::ClockDrift, fault::ClockJump, fault::ReadErrors, fault::ShortWrites,
+    fault::LossyLink, fault::SyncErrors, fault::Resets, fault::Fragments, fault::FullBuffers,
+    fault::ClockSetBack, fault::RandomStalls, fault::Stall, fault::Stop, fault::LostReplies,
+    fault::HungDisk, fault::StoreErrorsBefore, fault::StoreErrorsAfter, fault::StoreThrottling,
+    fault::StoreStaleLists, fault::StoreShortPages, fault::StoreEmptyPages, fault::StoreConflicts>;
 
 // Whether the fault has no duration, and so no end to record or choose.
 constexpr bool IsInstant(const TimedFault& fault) {

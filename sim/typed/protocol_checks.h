@@ -91,6 +91,17 @@ class ProtocolChecks : public Base {
     return {};
   }
 
+  bool ComparesReplicas() const final {
+    if constexpr (requires { checks_.ComparesReplicas(); }) return checks_.ComparesReplicas();
+    return false;
+  }
+  bool HaveConvergedWhileIdle([[maybe_unused]] const AnyWorld& world,
+                              [[maybe_unused]] bool is_busy) final {
+    if constexpr (requires { checks_.ComparesReplicas(); })
+      return checks_.HaveConvergedWhileIdle(Nodes::Latest(world), is_busy);
+    return true;
+  }
+
   Guarantees guarantees() const final { return kGuaranteesOf<P>; }
   void AddGuaranteeUse([[maybe_unused]] internal::GuaranteeUse& use) const final {
     if constexpr (requires { checks_.AddGuaranteeUse(use); }) checks_.AddGuaranteeUse(use);

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/internal/visit.h"
 #include "stampede/core/observation.h"
 #include "stampede/core/progress.h"
 #include "stampede/core/protocol.h"
@@ -117,6 +119,8 @@ class ProtocolNodes final : public AnyNodes {
       Lose(slot, DiskLoss::kEverything, 0, 0);
     network_.Start(slots_, MessageTypeCount<P>(), options_.network);
     network_.NeverDuplicate(internal::kArrivesOnce<P>);
+    if constexpr (kHasObjectStore<P>) network_.SetObjectStores(options_.cluster.layout());
+    if constexpr (kHasFiles<P> || kHasObjectStore<P>) internal::TakeSymptoms();  // of earlier runs
     workload_.Start(options_);
     saboteur_.Start(options_.sabotage);
     seen_.value.reset();
@@ -137,6 +141,8 @@ class ProtocolNodes final : public AnyNodes {
     receive->from = IdentityOf(from);
     receive->message = std::move(network_.body(body));
     if constexpr (kHasSeveralVersions) HideNewerFields(receive->message);
+    if constexpr (kHasObjectStore<P>)
+      store_faults_.conflicts = store_faults_.conflicts && HasConcurrentWrite(receive->message);
     Step();
   }
   void Expire([[maybe_unused]] std::uint8_t kind, [[maybe_unused]] std::uint32_t place) override {
@@ -163,7 +169,9 @@ class ProtocolNodes final : public AnyNodes {
       P::SetStalls(replicas_[slot], all.stalls(), healed);
     if constexpr (kHasObjectStore<P>) {
       store_faults_ = {faults.store_errors_before, faults.store_errors_after,
-                       faults.store_throttling, faults.store_stale_lists};
+                       faults.store_throttling,    faults.store_stale_lists,
+                       faults.store_short_pages,   faults.store_empty_pages,
+                       faults.store_conflicts};
     }
     if constexpr (kHasFiles<P>) {
       P::SetFileFaults(replicas_[slot],
@@ -174,6 +182,11 @@ class ProtocolNodes final : public AnyNodes {
                          requires { replicas_[slot].clock_set_back; }) {
       replicas_[slot].clock_set_back = faults.clock_set_back;
     }
+  }
+  bool SyncsOnFullDisk() const override {
+    if constexpr (requires { P::SyncsOnFullDisk(options_.cluster.config); })
+      return P::SyncsOnFullDisk(options_.cluster.config);
+    return false;
   }
   bool KillProcesses([[maybe_unused]] std::size_t slot) override {
     if constexpr (requires { P::KillProcesses(replicas_[slot]); })
@@ -434,6 +447,26 @@ class ProtocolNodes final : public AnyNodes {
     if constexpr (kHasObjectStore<P>) context.store_faults = store_faults_;
     return context;
   }
+  // The key that a put or delete of an object store writes. Null for other messages.
+  static const std::string* KeyWrittenBy(const Message& message) {
+    const std::string* key = nullptr;
+    internal::Visit(
+        [&key]<class M>([[maybe_unused]] const M& request) {
+          if constexpr (requires { M::kIsStoreWrite; }) key = &request.key;
+        },
+        message);
+    return key;
+  }
+  bool HasConcurrentWrite(const Message& message) const {
+    const std::string* const key = KeyWrittenBy(message);
+    if (key == nullptr) return false;
+    bool is_found = false;
+    network_.ForEachBodyTo(turn_.node, [&](std::uint32_t body) {
+      const std::string* const other = KeyWrittenBy(network_.body(body));
+      is_found = is_found || (other != nullptr && *other == *key);
+    });
+    return is_found;
+  }
   template <class Value>
   void HideNewerFields(Value& value) const {
     if (turn_.version < kVersionsOf<P>.newest) ForgetNewerFields(value, turn_.version);
@@ -502,6 +535,8 @@ class ProtocolNodes final : public AnyNodes {
       }
     }
     coverage_.OnEffects(effects_);
+    if constexpr (kHasFiles<P> || kHasObjectStore<P>)
+      coverage_.OnSymptoms(internal::TakeSymptoms(), turn_.healed);
     ListEffects();
   }
   [[gnu::always_inline]] void StepClient([[maybe_unused]] NodeId id) {

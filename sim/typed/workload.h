@@ -39,10 +39,8 @@ class Workload : public AnyWorkload {
     cluster_ = options.cluster;
     scripts_.clear();
     AnyWorkload::Start(options, cluster_.clients, kFactsOf<P>);
-    if constexpr (kAims) {
-      aim_.Start(cluster_, SubKey(salt(), "aim"), options.aims);
-      aimed_.assign(cluster_.clients, {});
-    }
+    if constexpr (kAims) aim_.Start(cluster_, SubKey(salt(), "aim"), options.aims);
+    aimed_.assign(cluster_.clients, {});
     if constexpr (kExamines) {
       examines_ = options.exam.timeouts > 0;
       aim_.Configure({options.workload.values, options.workload.spares_checkers, examines_,
@@ -63,6 +61,10 @@ class Workload : public AnyWorkload {
   // The operation that the client has just begun. Call it once.
   OperationOf<P> TakeOperation(std::uint16_t client) {
     OperationOf<P> operation = OperationAt(client, invoked(client));
+    if constexpr (kTellsReads) {
+      if (const InvokeDrawn::Kind kind = TakeRequestedKind(); kind != InvokeDrawn::Kind::kAny)
+        DrawAsRequested(client, kind == InvokeDrawn::Kind::kRead, operation);
+    }
     if constexpr (kAims) {
       if (!IsFromScript(client, invoked(client)) && !IsQuestion(client, invoked(client)))
         aim_.Point(client, invoked(client), operation);
@@ -100,10 +102,8 @@ class Workload : public AnyWorkload {
 
   // What the client waits for, as a sentence; "" if it is done or need not get an answer.
   std::string DescribeWait(std::uint16_t client) const {
-    return AnyWorkload::DescribeWait(client, [&](std::uint64_t index) {
-      const bool is_aimed = kAims && aimed_[client].first == index;
-      return Show(is_aimed ? aimed_[client].second : OperationAt(client, index));
-    });
+    return AnyWorkload::DescribeWait(client,
+                                     [&](std::uint64_t index) { return ShowBegun(client, index); });
   }
 
  private:
@@ -131,13 +131,31 @@ class Workload : public AnyWorkload {
     }
   }
 
+  [[gnu::cold]] std::string ShowBegun(std::uint16_t client, std::uint64_t index) const {
+    return Show(aimed_[client].first == index ? aimed_[client].second : OperationAt(client, index));
+  }
+
+  // See InvokeDrawn::Kind.
+  [[gnu::cold]] void DrawAsRequested(std::uint16_t client, bool reads, OperationOf<P>& operation) {
+    const std::uint64_t index = invoked(client);
+    if (IsFromScript(client, index)) return;
+    const std::string like = reads && acknowledged_writes() > 0
+                                 ? ShowBegun(latest_write().first, latest_write().second)
+                                 : "";
+    operation = DrawNearest(like, reads, client, index, /*first=*/std::nullopt);
+    aimed_[client] = {index, operation};
+  }
+
   // A new operation that is like the client's `first`. That one will not do: it may have taken
   // effect, and a protocol's checks may count on values that are written once.
   [[gnu::cold]] OperationOf<P> DrawLike(std::uint64_t first, std::uint16_t client,
                                         std::uint64_t index) const {
     const std::optional<std::size_t> kind = KindOf(client, first);
     if constexpr (!kExamines) {
-      if (insists_on_key()) return DrawNearest(DrawOperation(client, first), client, index, kind);
+      if (insists_on_key()) {
+        const OperationOf<P> given_up = DrawOperation(client, first);
+        return DrawNearest(Show(given_up), ReadsOnly(given_up), client, index, first);
+      }
     }
     if constexpr (kTellsReads) {
       constexpr std::uint64_t kMostDraws = 256;
@@ -158,24 +176,30 @@ class Workload : public AnyWorkload {
     return DrawWith(salt(), client, index, kind);
   }
 
-  // Nobody knows which field of an operation is its key. The draw whose text is most like that of
-  // `given_up` has the same one, so a shard that answers cannot stand in for one that is stuck.
-  [[gnu::cold]] OperationOf<P> DrawNearest(const OperationOf<P>& given_up, std::uint16_t client,
-                                           std::uint64_t index,
-                                           std::optional<std::size_t> kind) const {
+  // Nobody knows which field of an operation is its key. The draw whose text is most like `like`
+  // has the same one, so a shard that answers cannot stand in for one that is stuck. All draws have
+  // the kind of the client's operation `first`, if there is one.
+  [[gnu::cold]] OperationOf<P> DrawNearest(const std::string& like, bool reads,
+                                           std::uint16_t client, std::uint64_t index,
+                                           std::optional<std::uint64_t> first) const {
     constexpr std::uint64_t kDraws = 64;
-    const std::string text = Show(given_up);
-    std::pair<int, std::uint64_t> best = {-1, salt()};
+    const auto draw = [&](std::uint64_t i) {
+      return DrawWith(i == 0 ? salt() : Mix(salt(), i), client, index,
+                      first.has_value() ? KindOf(client, *first) : CandidateKind(client, index, i));
+    };
+    std::pair<int, std::uint64_t> best = {-1, 0};
     for (std::uint64_t i = 0; i < kDraws; ++i) {
-      const std::uint64_t key = i == 0 ? salt() : Mix(salt(), i);
-      const OperationOf<P> operation = DrawWith(key, client, index, kind);
-      if constexpr (kTellsReads) {
-        if (P::ReadsOnly(operation) != P::ReadsOnly(given_up)) continue;
-      }
-      const int common = CountCommonWords(Show(operation), text);
-      if (common > best.first) best = {common, key};
+      OperationOf<P> operation = draw(i);
+      if (ReadsOnly(operation) != reads) continue;
+      if (like.empty()) return operation;
+      const int common = CountCommonWords(Show(operation), like);
+      if (common > best.first) best = {common, i};
     }
-    return DrawWith(best.second, client, index, kind);
+    return draw(best.second);
+  }
+  static bool ReadsOnly([[maybe_unused]] const OperationOf<P>& operation) {
+    if constexpr (kTellsReads) return P::ReadsOnly(operation);
+    return false;
   }
 
   Cluster<P> cluster_;

@@ -174,9 +174,8 @@ test('a cycle of transactions, with its inferred orders', async () => {
   await page.close();
 });
 
-test('a random walk shows early timers, and its notes stay beside their steps', async () => {
-  const page = await browser.open(reportOf('6315769506026197127', '--defect', 'transfer-truncates-log'));
-  assert.match(await page.locator('.story-panel').innerText(), /timer, early/);
+test('the notes of a scenario stay beside their steps', async () => {
+  const page = await browser.open(reportOf(scenario('vsr/all-lose-power')));
   const notes = await page.locator('.note').evaluateAll((all) =>
     all.map((note) => {
       const row = document.querySelector(`.row[data-step="${note.dataset.step}"]`) ?? note;
@@ -184,7 +183,14 @@ test('a random walk shows early timers, and its notes stay beside their steps', 
     }),
   );
   assert.ok(notes.length > 0);
-  assert.deepEqual(notes.filter(({text, drift}) => /hold|release|jump/i.test(text) || drift > 100), []);
+  assert.deepEqual(notes.filter(({drift}) => drift > 100), []);
+  await page.close();
+});
+
+test('a random walk shows early timers', async () => {
+  const page = await browser.open(reportOf('6315769506026197127', '--defect', 'transfer-truncates-log'));
+  assert.match(await page.locator('.story-panel').innerText(), /timer, early/);
+  assert.equal(await page.locator('.note').count(), 0, 'nobody has written a note');
   await page.getByRole('searchbox').fill('status: view-change'); // only in the state of a replica
   await page.keyboard.press('Enter');
   await page.waitForURL(/#step=/, {timeout: 10_000});

@@ -14,14 +14,14 @@ export class RunWriter {
       label: '', protocol: 'vsr', title: 'Viewstamped Replication', replicas, clients, seed: '18446744073709551615',
       facts: [{name: 'defect', value: 'made-up', usual: false}, {name: 'heartbeat', value: '10 ms', usual: true}],
       commands: [{does: 'Replay it', line: 'stampede replay 123 --defect made-up'}],
-      names: {nodes: Array.from({length: this.nodes}, (_, node) => (node < replicas ? `r${node}` : `c${node - replicas}`)), messages: [], timers: ['view'], marks: ['view change started'], faults: ['cut']},
+      names: {nodes: Array.from({length: this.nodes}, (_, node) => (node < replicas ? `r${node}` : `c${node - replicas}`)), messages: [], timers: ['view'], marks: ['view change started'], faults: ['cut'], term: 'term'},
       invariants: [
         {name: 'log-agreement', claim: 'All replicas execute the same operation in the same place of the log.', off: false, from: 1},
         {name: 'quorum-durability', claim: 'What is committed is held by a majority.', off: false, from: 1},
       ],
       steps: {at: [], node: [], input: [], name: [], because: [], message: [], marks: [], crashed: [], wrote: [], text: [], epoch: [], term: [], role: [], last: [], committed: [], changed: []},
       blocks: {first: 1, size},
-      messages: {name: [], type: [], from: [], to: [], sentIn: [], left: [], received: [], ended: [], fate: [], delay: [], held: [], copy: []},
+      messages: {name: [], type: [], from: [], to: [], sentIn: [], left: [], received: [], ended: [], fate: [], delay: [], held: [], copy: [], key: []},
       spans: [], moments: [], timeline: {rows: [], notes: [], differences: [], omitted: '', operations: [], loops: false, binaries: false}, violation: null, scenario: null, ended: 'done', states: true, statesFrom: 1, healed: 0,
     };
   }
@@ -59,7 +59,7 @@ export class RunWriter {
     const count = (this.sends.get(key) ?? 0) + 1;
     this.sends.set(key, count);
     if (!names.messages.includes(type)) names.messages.push(type);
-    const row = {name: `${type}#${count} ${this.name(from)}->${this.name(to)}`, type: names.messages.indexOf(type), from, to, sentIn: step, left: at, received: 0, ended: at + 500, fate: 5, delay: 0, held: false, copy: false};
+    const row = {name: `${type}#${count} ${this.name(from)}->${this.name(to)}`, type: names.messages.indexOf(type), from, to, sentIn: step, left: at, received: 0, ended: at + 500, fate: 5, delay: 0, held: false, copy: false, key: ''};
     for (const column of Object.keys(messages)) messages[column].push(row[column]);
   }
 
@@ -143,8 +143,8 @@ export function finding() {
     title: 'A late StartView', why: '',
     text: '{"steps": [{"cut": "r0->r2"}]}',
     steps: [
-      {text: '{"cut": "r0->r2"}', plain: 'At 1.2 ms the link from r0 to r2 is cut.', at: 1200, step: 0, fault: true},
-      {text: '{"clock-jump": "r2"}', plain: 'At 45 ms the clock of r2 jumps ahead by 50 ms.', at: 45000, step: 0, fault: true},
+      {note: 'The link from r0 to r2 is cut.', step: asked.step, fault: true},
+      {note: 'The clock of r2 jumps ahead.', step: timer.step, fault: true},
     ],
   };
   const page = writer.page('Two replicas execute different operations');
@@ -239,7 +239,7 @@ export function crowded({replicas, clients, guilty, steps = 80}) {
   };
   run.ended = 'violation';
   const notes = ['WWW MMM '.repeat(12), 'Short.', 'x'.repeat(100), 'The link is cut for a while. '.repeat(9)];
-  run.scenario = {title: '', why: '', text: '{}', steps: notes.map((plain) => ({text: '{}', plain, at: 41, step: 0, fault: true}))};
+  run.scenario = {title: '', why: '', text: '{}', steps: notes.map((note) => ({note, step: run.steps.at.findLastIndex((time) => time <= 41) + 1, fault: true}))};
   const page = writer.page('A crowded run');
   const key = {name: 'x', total: operations.length, operations, order: [], states: [], before: '', misfit: -1, why: [], could: [], conflict: []};
   page.history = {file: '', model: 'register', verdict: 'unknown', lines: false, keys: [key]};

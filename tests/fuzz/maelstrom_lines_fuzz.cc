@@ -47,7 +47,7 @@ bool stampede::ReadFuzzInput(std::string_view text) {
     if (!service.has_value()) continue;
     const auto answer =
         services.Answer({*service, line->src, line->body, LocalTime(), Seconds(1), next.size()});
-    if (answer.has_value()) maelstrom::CheckArrives({line->dest, line->src, *answer});
+    if (answer.has_value()) maelstrom::CheckArrives({line->dest, line->src, answer->body});
   }
   return true;
 }

@@ -9,6 +9,13 @@ if(LANGUAGE STREQUAL rust AND NOT CARGO)
   return()
 endif()
 new_folder(library-${LANGUAGE})
+if(LANGUAGE STREQUAL rust)
+  # Inside a workspace, as a member and not as one.
+  file(WRITE ${work}/Cargo.toml "[workspace]\n  members = [ # don't sort\n  \"crates/*\",\n]\n")
+  file(MAKE_DIRECTORY ${work}/crates)
+  run(${CMAKE_COMMAND} -E chdir ${work}/crates ${PREFIX}/bin/stampede new member --library rust)
+  run(${CMAKE_COMMAND} -E chdir ${work}/crates/member ${CARGO} metadata --offline --format-version 1)
+endif()
 run(${CMAKE_COMMAND} -E chdir ${work} ${PREFIX}/bin/stampede new demo --library ${LANGUAGE})
 set(in_project ${CMAKE_COMMAND} -E chdir ${work}/demo)
 
@@ -87,3 +94,61 @@ expect(1 "${claim}" run scenarios)
 replace(${library} "${broken_check}" "${check}")
 run(${build})
 expect(0 "all as expected" run scenarios)
+
+if(LANGUAGE STREQUAL c)
+  # The fields of a description are compared by name. One more random number does not move the ticks.
+  replace(${library} " || rand() % 2 == 0" "")
+  replace(node.c "stampede_send(to, message->is_ack ? Ack : Append, message, sizeof(*message))"
+          "stampede_send_described(to, message->is_ack ? Ack : Append, message, sizeof(*message), \"{\\\"lease\\\":1}\")")
+  run(${build})
+  file(COPY_FILE ${work}/demo/${program} ${work}/demo/old)
+  replace(node.c ":1}" ":2}")
+  replace(node.c "  return node;" "  (void)rand();\n  return node;")
+  replace(${library} "{.is_ack = true, " "{.is_ack = true, .committed = 7, ")
+  run(${build})
+  set(compare compare --baseline ./old --runs 20 --scenarios 0)
+  expect(1 "(Append|Ack).lease" ${compare})
+  expect(0 "" ${compare} --ignore Append.lease,Ack.lease)
+  # So is a change of the bytes that the description omits.
+  replace(node.c ":2}" ":1}")
+  run(${build})
+  expect(1 "Ack.bytes_digest" ${compare})
+  expect(2 "STAMPEDE_LASTING_FAULTS" hunt --faults crash)
+
+  # A command that is applied twice is a caveat without the guarantee.
+  replace(node.c "  return standin_propose(" "  standin_propose(node, command.data, command.size);\n  return standin_propose(")
+  run(${build})
+  expect(0 "Nothing found, but a command was applied twice" hunt --runs 300 --seed 1)
+else()
+  # The optional functions, and a panic that cannot unwind.
+  replace(Cargo.toml "[profile.dev]" "[profile.dev]\npanic = \"abort\"")
+  replace(build.rs ".compile()" [[.compile_with(stampede::build::Extras { options: &["limit=9|3"], actions: &["poke NODE"] })]])
+  replace(src/main.rs "stampede::send(to, kind, message.encode())" [[stampede::send_described(to, kind, message.encode(), "hello")]])
+  replace(src/main.rs "    fn status(" [[
+    fn read(&mut self, command: &str) -> bool {
+        stampede::serve_read(stampede::applied(), command);
+        true
+    }
+    fn act(&mut self, action: &str, target: Option<usize>) -> bool {
+        stampede::sync(if action == "poke" { target.unwrap() as u64 } else { 0 });
+        true
+    }
+    fn synced(&mut self, token: u64) {
+        assert!(token != 2 || stampede::option("limit") != 3, "r2 is never poked");
+    }
+    fn status(]])
+  run(${build})
+  expect(1 "r2 is never poked.*default: limit=3.*action poke-r2" hunt --seed 1 --disable linearizability)
+  expect(1 "VIOLATION linearizability" hunt --seed 1 --set limit=9)
+  expect(1 "{hello}" hunt --seed 1 --set limit=9 --defect sends-early --disable linearizability)
+endif()
+
+# The primary stops its heartbeats soon after a proposal, so only the next one repairs a backup that has stayed behind.
+if(LANGUAGE STREQUAL c)
+  replace(standin/standin.h "  standin_entry* log;" "  standin_entry* log;\n  int idle_ticks;")
+  replace(${library} "  if (self->id != 0) return false;" "  if (self->id != 0) return false;\n  self->idle_ticks = 0;")
+  replace(${library} "if (self->id != 0) return;"
+          "if (self->id != 0 || (self->committed == self->last && ++self->idle_ticks > 20)) return;")
+  run(${build})
+  expect(1 "VIOLATION convergence.*no client has sent a new request since healing" hunt --runs 3000 --seed 1 --shrink-for 1s)
+endif()

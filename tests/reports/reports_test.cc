@@ -288,7 +288,8 @@ TEST_P(ReportsTest, NoCombinationOfReportsHidesABugOrBlamesACorrectSystem) {
       variant = {shape, reports};
       SCOPED_TRACE(testing::Message()
                    << "shape " << static_cast<int>(shape) << ", reports " << reports);
-      const auto driver = NewDriver({});
+      // The stuck node has the same data as the others.
+      const auto driver = NewDriver({Guarantee::kCommitsConverge});
       Expect(*driver, {"busy", ""}, IsExternal() ? 6 : 30);
       Expect(*driver, {"busy-has-a-stuck-node", "convergence", "r2 is still behind"}, 0);
       if (variant.Has(Variant::kData)) Expect(*driver, {"busy-loses-state", "same-states"}, 0);

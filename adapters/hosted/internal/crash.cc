@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede::hosted::internal {
@@ -361,6 +362,7 @@ class Crasher {
       content.Resize(write.offset, /*reserves=*/false);
     if (content.size() < EndOf(write)) content.Resize(EndOf(write), /*reserves=*/true);
     if (row.fate != Fate::kGarbage) return;
+    if (row.appends()) stampede::internal::NoteSymptom(stampede::internal::FaultHit::kGarbage);
     for (std::uint64_t at = std::max(row.size, write.offset); at < EndOf(write); ++at)
       content.Write(at, std::string(1, static_cast<char>(Draw(crash_.key, ~at))));
   }
@@ -377,6 +379,7 @@ class Crasher {
       }
     }
     if (sectors.empty()) return;
+    stampede::internal::NoteSymptom(stampede::internal::FaultHit::kRot);
     const std::size_t struck = Below(Draw(crash_.key, 1), sectors.size());
     const auto [inode, at] = sectors[struck];
     Content& content = image.contents[inode];

@@ -18,6 +18,7 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/input.h"
+#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
@@ -150,6 +151,15 @@ constexpr auto TimerNames() {
   }
 }
 
+template <class Node>
+constexpr auto ActionNames() {
+  if constexpr (requires(Node & node) { node.OnOperatorAction(Node::kActions.size()); }) {
+    return Node::kActions;
+  } else {
+    return Names();
+  }
+}
+
 // A message type that holds bytes and is named Node::kMessages[kType].
 template <class Node, std::size_t kType>
 struct Named {
@@ -160,6 +170,17 @@ struct Named {
   constexpr auto Fields() { return std::tie(bytes); }
   constexpr auto Fields() const { return std::tie(bytes); }
   friend bool operator==(const Named&, const Named&) = default;
+
+  void WriteData(stampede::internal::ValueWriter& out) const requires requires {
+    requires Node::kDescribesMessages;
+  }
+  {
+    if (bytes.WriteDescription(out)) return;
+    out.BeginObject();
+    out.Key("bytes");
+    stampede::internal::WriteValue(out, bytes);
+    out.End();
+  }
 
   std::string ToString() const {
     if constexpr (requires { std::string(Node::ShowMessage(kTypeName, bytes.view())); }) {

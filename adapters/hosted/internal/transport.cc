@@ -9,6 +9,8 @@
 namespace stampede::hosted::internal {
 
 using ::stampede::internal::FaultHit;
+using ::stampede::internal::NoteBacklog;
+using ::stampede::internal::NoteSymptom;
 using ::stampede::internal::ReportHitInStep;
 
 namespace {
@@ -24,6 +26,17 @@ constexpr std::uint16_t kFirstOwnPort = 49'152;
 bool AwaitsAnswer(const Transport::Connection& connection) {
   return !connection.confirmed || !connection.unacked.empty() || connection.blocked ||
          (connection.shut && !connection.end_acked);
+}
+
+// A run is too short to fill the usual buffers of a stopped peer. Under memory pressure Linux
+// shrinks them, but never below the minimum of tcp_wmem, or what a program has set (tcp(7)).
+// Returns how many unread bytes the connection then holds; nothing if the usual limit applies.
+std::optional<std::size_t> LimitOfStoppedPeer(const Transport::Connection& connection,
+                                              const FileFaults& faults) {
+  constexpr std::size_t kMinBuffer = 4'096;
+  if (!connection.is_peer_stopped || !(faults.full_buffers || connection.has_peer_full_buffers))
+    return std::nullopt;
+  return std::max(kMinBuffer, connection.send_buffer) + connection.peer_receive_buffer;
 }
 
 }  // namespace
@@ -109,14 +122,12 @@ std::size_t Transport::RoomOf(const Connection& connection) const {
     ReportHitInStep(FaultHit::kFullBuffer);
     return 0;
   }
-  // A run is too short to fill the usual buffers of a stopped peer. Under memory pressure Linux
-  // shrinks them, but never below the minimum of tcp_wmem, or what a program has set (tcp(7)).
-  constexpr std::size_t kMinBuffer = 4'096;
   const std::size_t unread = connection.written() - connection.read_by_peer;
-  const std::size_t least =
-      std::max(kMinBuffer, connection.send_buffer) + connection.peer_receive_buffer;
-  if (connection.is_peer_stopped && unread >= least &&
-      (faults_.full_buffers || connection.has_peer_full_buffers)) {
+  if (unread >= LimitOfStoppedPeer(connection, faults_).value_or(unread + 1)) {
+    if (!self_.is_client()) {
+      NoteSymptom(FaultHit::kFullBacklog);
+      NoteBacklog(kMillion);
+    }
     stampede::internal::ReportHit(
         {FaultHit::kFullBuffer, faults_.full_buffers ? self_ : connection.peer});
     return 0;
@@ -135,6 +146,13 @@ std::size_t Transport::Write(Id id, std::string_view bytes) {
     const std::uint64_t at = connection->written() + (size > kLargeWrite ? size / 2 : 0);
     if (connection->split_at <= connection->sent || (Mix(entropy_, at) & 1) != 0)
       connection->split_at = at;
+  }
+  // A server that sends each request once, and waits for its reply, has no backlog.
+  if (const auto limit = LimitOfStoppedPeer(*connection, faults_);
+      limit.has_value() && !self_.is_client() && connection->acked > connection->read_by_peer) {
+    const std::size_t unread = connection->written() - connection->read_by_peer;
+    NoteSymptom(FaultHit::kBacklog);
+    NoteBacklog(static_cast<std::uint32_t>(std::min(unread, *limit) * kMillion / *limit));
   }
   connection->unacked.append(bytes.substr(0, size));
   if (size < bytes.size() && !std::exchange(connection->blocked, true))

@@ -34,7 +34,20 @@ int stampede_nodes() {
   return RunningNode().env().nodes();
 }
 void stampede_send(int to, int type, const void* data, size_t size) {
-  RunningNode().Send(to, type, TextOf(data, size));
+  RunningNode().Send(to, type, TextOf(data, size), "");
+}
+void stampede_send_described(int to, int type, const void* data, size_t size,
+                             const char* description) {
+  RunningNode().Send(to, type, TextOf(data, size), description == nullptr ? "" : description);
+}
+int64_t stampede_option(const char* name) {
+  return RunningNode().Option(name);
+}
+void stampede_sync(void (*synced)(void*, uint64_t), uint64_t token) {
+  RunningNode().Sync(synced, token);
+}
+void stampede_serve_read(uint64_t index, const void* command, size_t size) {
+  RunningNode().ServeRead(index, TextOf(command, size));
 }
 void stampede_store(const void* data, size_t size) {
   RunningNode().ChangeJournal().Append(std::string(TextOf(data, size)));
@@ -69,6 +82,10 @@ bool stampede_is_planted(const char* defect) {
 
 bool stampede_is_in_node() {
   return LibraryNode::Running() != nullptr;
+}
+// For a panic that cannot unwind.
+void stampede_abandon() {
+  RunningNode().Abandon();
 }
 bool stampede_logs() {
   return stampede_is_in_node() && RunningNode().env().Logs();

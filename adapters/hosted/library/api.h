@@ -50,24 +50,47 @@ void node_status(void* node, stampede_status* status);
 // Frees the node, after a crash or at the end of a run. Nothing that it sends or stores counts.
 void node_free(void* node);
 
+// --- Your optional functions. Include config.h before this header ---
+
+#ifdef STAMPEDE_ACTIONS
+// An operator asks this node for one of the declared actions. `target` is a node if the action was
+// declared with NODE, and otherwise -1. Returns whether the library has accepted it.
+bool node_act(void* node, const char* action, int target);
+#endif
+#ifdef STAMPEDE_READS
+// Takes the place of node_propose for a command that only reads. Call stampede_serve_read when the
+// library allows it, or propose the command. Returns false if the node refuses.
+bool node_read(void* node, stampede_bytes command);
+#endif
+
 // --- Stampede's functions ---
 
 int stampede_id(void);
 int stampede_nodes(void);
+// The value of a declared option in this run. False is 0, and true is 1.
+int64_t stampede_option(const char* name);
 
 // The message leaves when all records stored before this call are durable.
 void stampede_send(int to, int type, const void* data, size_t size);
+// The same. Findings, scenarios and `compare` see the description, which is text or a JSON object.
+void stampede_send_described(int to, int type, const void* data, size_t size,
+                             const char* description);
 // Appends a record to the node's journal. A crash keeps or loses the records of one call of your
 // function together, unless there is a send between them.
 void stampede_store(const void* data, size_t size);
 // Empties the journal. Together with the records that follow, that replaces it atomically.
 void stampede_clear_records(void);
+// Makes all records stored so far durable in the background: nothing waits for them any more. Calls
+// `synced` when they are, in the order of these calls, and then node_status.
+void stampede_sync(void (*synced)(void* node, uint64_t token), uint64_t token);
 
 // Executes a committed command, and responds if this node has proposed it. Indexes must rise, from
 // the beginning of the log after each start. Entries of the library's own may be skipped, or
 // applied with size 0.
 void stampede_apply(uint64_t index, const void* command, size_t size);
 uint64_t stampede_applied(void);  // the latest index
+// Responds to a command of node_read from this node's state, once that has reached `index`.
+void stampede_serve_read(uint64_t index, const void* command, size_t size);
 // The key-value state with its index. It is valid until the next snapshot.
 stampede_bytes stampede_snapshot(void);
 void stampede_restore(const void* snapshot, size_t size);

@@ -9,10 +9,29 @@
 #include <cstdlib>
 #include <cstring>
 #include <string>
+#include <tuple>
+#include <utility>
 
+#include "stampede/core/internal/node_language.h"
 #include "stampede/hosted/hosted.h"
+#include "stampede/hosted/library/answers.h"
+#include "stampede/hosted/library/applies_once.h"
 #include "stampede/hosted/library/library_node.h"
 #include "stampede/testing/main.h"
+
+// Older projects lack this, and Rust's node is borrowed during a call.
+#ifndef STAMPEDE_STATUS_IS_REENTRANT
+#define STAMPEDE_STATUS_IS_REENTRANT false
+#endif
+
+#ifndef STAMPEDE_OPTIONS
+#define STAMPEDE_OPTIONS ""
+#endif
+#ifdef STAMPEDE_ACTIONS
+#define STAMPEDE_ACTIONS_OR_NONE STAMPEDE_ACTIONS
+#else
+#define STAMPEDE_ACTIONS_OR_NONE ""
+#endif
 
 #define STAMPEDE_TEXT_OF(...) #__VA_ARGS__
 #define STAMPEDE_EXPANDED_TEXT_OF(...) STAMPEDE_TEXT_OF(__VA_ARGS__)
@@ -20,6 +39,7 @@
 namespace stampede::hosted::internal {
 
 inline LibraryFunctions library_functions;
+inline OptionalFunctions optional_functions;
 
 // The words of "a, b", after `kFirst` empty ones.
 template <std::size_t kFirst, std::size_t kCount>
@@ -30,6 +50,82 @@ constexpr auto WordsIn(std::string_view list) {
 }
 #define STAMPEDE_WORDS(first, list) WordsIn<first, CountFieldNames(list)>(list)
 
+inline constexpr auto kLibraryDefects = [] {
+  auto names = STAMPEDE_WORDS(1, STAMPEDE_DEFECTS);
+  names[0] = "none";
+  return names;
+}();
+enum class LibraryDefect : std::uint8_t {};
+constexpr auto EnumNames(LibraryDefect) {
+  return kLibraryDefects;
+}
+
+inline constexpr auto kLibraryOptions = Converted<LibraryOption>(
+    STAMPEDE_WORDS(0, STAMPEDE_OPTIONS), [](std::string_view one) { return LibraryOption(one); });
+static_assert(
+    std::ranges::all_of(kLibraryOptions, &LibraryOption::is_valid),
+    "an option is written as batch=false|true or max_size=256|1|2: its name has a-z, 0-9 and _");
+static_assert(AreDistinct(kLibraryOptions, &LibraryOption::name), "an option is declared twice");
+
+inline constexpr auto kDeclaredActions = STAMPEDE_WORDS(0, STAMPEDE_ACTIONS_OR_NONE);
+static_assert(
+    kDeclaredActions.size() <= 24 && std::ranges::all_of(kDeclaredActions, LibraryAction::IsValid),
+    "there are at most 24 actions, written as `compact` or `add-node NODE`: a name has a-z and -");
+static_assert(AreDistinct(kDeclaredActions, LibraryAction::NameIn), "an action is declared twice");
+inline constexpr auto kLibraryActions = ExpandActions<kDeclaredActions>();
+
+// The settings of a run: the planted defects, and a field for each option.
+template <class Places>
+struct ConfigWithOptions;
+template <std::size_t... kPlaces>
+struct ConfigWithOptions<std::index_sequence<kPlaces...>> {
+  template <std::size_t kPlace>
+  using Value = std::conditional_t<kLibraryOptions[kPlace].is_bool, bool, std::int64_t>;
+
+  std::conditional_t<kLibraryDefects.size() <= 64, DefectSet<LibraryDefect>, LibraryDefect>
+      defect{};
+  std::tuple<Value<kPlaces>...> values{
+      static_cast<Value<kPlaces>>(kLibraryOptions[kPlaces].values[0])...};
+  // Hunts set it. Older files lack it, and their ticks depend on what the library draws.
+  bool draws_tick_first = false;
+
+  static constexpr std::string_view kTypeName = "Config";
+  static constexpr std::size_t kLeftOutMembers = sizeof...(kPlaces) == 0 ? 1 : 0;  // `values`
+  static constexpr std::array<std::string_view, sizeof...(kPlaces) + 2> FieldNames() {
+    return {"defect", kLibraryOptions[kPlaces].name..., "draws_tick_first"};
+  }
+  constexpr auto Fields() {
+    return std::tie(defect, std::get<kPlaces>(values)..., draws_tick_first);
+  }
+  constexpr auto Fields() const {
+    return std::tie(defect, std::get<kPlaces>(values)..., draws_tick_first);
+  }
+  friend bool operator==(const ConfigWithOptions&, const ConfigWithOptions&) = default;
+
+  void Vary([[maybe_unused]] std::uint64_t key) {
+    [[maybe_unused]] const auto draw = [key](const LibraryOption& option) {
+      return option.values[Below(SubKey(key, option.name), option.count)];
+    };
+    values = std::tuple(static_cast<Value<kPlaces>>(draw(kLibraryOptions[kPlaces]))...);
+    draws_tick_first = true;
+  }
+  std::vector<std::pair<std::string_view, std::int64_t>> Options() const {
+    return {{kLibraryOptions[kPlaces].name, std::get<kPlaces>(values)}...};
+  }
+  std::vector<std::string_view> Planted() const {
+    std::vector<std::string_view> planted;
+    for (std::size_t i = 0; i < kLibraryDefects.size(); ++i) {
+      if (Has(defect, static_cast<LibraryDefect>(i))) planted.push_back(kLibraryDefects[i]);
+    }
+    return planted;
+  }
+
+ private:
+  static bool Has(LibraryDefect planted, LibraryDefect one) { return planted == one; }
+  static bool Has(const auto& planted, LibraryDefect one) { return planted.Has(one); }
+};
+using LibraryConfig = ConfigWithOptions<std::make_index_sequence<kLibraryOptions.size()>>;
+
 struct DeclaredLibrary : LibraryNode {
   static constexpr std::string_view kName = STAMPEDE_NAME;
   static constexpr auto kMessages = STAMPEDE_WORDS(0, STAMPEDE_EXPANDED_TEXT_OF(STAMPEDE_MESSAGES));
@@ -39,6 +135,7 @@ struct DeclaredLibrary : LibraryNode {
   static constexpr bool kConverges = true;
   static constexpr bool kSameStates = true;
   static constexpr bool kKeepsTerm = STAMPEDE_KEEPS_TERM;
+  static constexpr bool kSummaryIsReentrant = STAMPEDE_STATUS_IS_REENTRANT;
 
   static constexpr auto kGuaranteeNames = STAMPEDE_WORDS(0, STAMPEDE_GUARANTEES);
   static_assert(std::ranges::all_of(kGuaranteeNames,
@@ -50,19 +147,30 @@ struct DeclaredLibrary : LibraryNode {
     return all;
   }();
 
-  static constexpr auto kDefects = [] {
-    auto names = STAMPEDE_WORDS(1, STAMPEDE_DEFECTS);
-    names[0] = "none";
-    return names;
-  }();
-  enum class Defect : std::uint8_t {};
-  friend constexpr auto EnumNames(Defect) { return kDefects; }
+  using Defect = LibraryDefect;
+  static constexpr bool kDescribesMessages = true;
+  static constexpr bool kTakesConfig = true;
+
+  static constexpr auto kActions =
+      Converted<std::string_view>(kLibraryActions, [](const auto& one) { return one.name(); });
+  // Each declared action has one, so the summary names those that were never accepted.
+  enum class Mark : std::uint8_t {};
+  friend constexpr auto EnumNames(Mark) {
+    return Converted<std::string_view>(kDeclaredActions, LibraryAction::NameIn);
+  }
+  void OnOperatorAction(std::size_t index) {
+    const LibraryAction& action = std::span(kLibraryActions)[index];
+    if (Act(LibraryAction::NameIn(std::span(kDeclaredActions)[action.declared]), action.target))
+      env().Note(action.declared);
+  }
 
   static_assert(STAMPEDE_TICK_MS > 0 && STAMPEDE_TIMEOUT_MS >= STAMPEDE_TICK_MS,
                 "a tick takes at least 1 ms, and the timeout at least one tick");
-  explicit DeclaredLibrary(Env& env)
-      : LibraryNode(
-            env, {library_functions, kMessages.size(), kDefects, Milliseconds(STAMPEDE_TICK_MS)}) {}
+  DeclaredLibrary(Env& env, const LibraryConfig& config)
+      : LibraryNode(env, {library_functions, kMessages.size(), kLibraryDefects,
+                          Milliseconds(STAMPEDE_TICK_MS), kKeepsTerm && kSummaryIsReentrant,
+                          optional_functions, config.Planted(), config.Options(),
+                          config.draws_tick_first}) {}
 };
 
 struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
@@ -71,6 +179,10 @@ struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
                     kProgress == "whole-network",
                 "progress is connected-majority, led-majority or whole-network");
 
+  using Config = LibraryConfig;
+  static void Vary(std::uint64_t key, Cluster<LibraryCluster>& cluster) {
+    cluster.config.Vary(key);
+  }
   static Duration Timeout(const Cluster<LibraryCluster>&) {
     return Milliseconds(STAMPEDE_TIMEOUT_MS);
   }
@@ -93,6 +205,15 @@ struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
 
 }  // namespace stampede::hosted::internal
 
+template <>
+struct stampede::InvariantsOf<stampede::hosted::internal::LibraryCluster> {
+  using P = hosted::internal::LibraryCluster;
+  template <class... OfTerms>
+  using Checks = harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>, OfTerms...,
+                                 SameStates<P>, hosted::internal::AppliesOnce<P>>;
+  using Type = std::conditional_t<P::kKeepsTerm, Checks<DurableTerm<P>>, Checks<>>;
+};
+
 // NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier,misc-definitions-in-headers)
 
 // A failed assert() of the library is a finding, and does not end the process.
@@ -111,15 +232,27 @@ extern "C" void __assert_fail(const char* assertion, const char* file, unsigned 
 
 #ifdef STAMPEDE_RUST
 extern "C" __thread char stampede_end_of_rust_data, stampede_end_of_rust_zeros;
+extern "C" void stampede_set_optional_functions(
+    const stampede::hosted::internal::OptionalFunctions* functions) {
+  stampede::hosted::internal::optional_functions = *functions;
+}
 extern "C" int stampede_library_main(
     int argc, char** argv, const stampede::hosted::internal::LibraryFunctions* functions) {
   stampede::hosted::internal::library_functions = *functions;
   stampede::hosted::internal::GiveNodesThreadLocalsBefore(&stampede_end_of_rust_data,
                                                           &stampede_end_of_rust_zeros);
+  stampede::internal::SetLanguageOfNodes(stampede::internal::NodeLanguage::kRustLibrary);
 #else
 int main(int argc, char** argv) {
   stampede::hosted::internal::library_functions = {node_start,   node_receive, node_tick,
                                                    node_propose, node_status,  node_free};
+#ifdef STAMPEDE_READS
+  stampede::hosted::internal::optional_functions.read = node_read;
+#endif
+#ifdef STAMPEDE_ACTIONS
+  stampede::hosted::internal::optional_functions.act = node_act;
+#endif
+  stampede::internal::SetLanguageOfNodes(stampede::internal::NodeLanguage::kCLibrary);
 #endif
   return stampede::Main<stampede::hosted::internal::LibraryCluster>(argc, argv);
 }

@@ -16,6 +16,12 @@ stampede_bytes BytesOf(std::string_view text) {
   return {text.data(), text.size()};
 }
 
+std::uint64_t TermIn(const stampede_status& status) {
+  return status.ballot_node < 0
+             ? status.term
+             : TermOfBallot(status.term, static_cast<std::uint64_t>(status.ballot_node));
+}
+
 }  // namespace
 
 LibraryNode* LibraryNode::Running() {
@@ -30,8 +36,13 @@ LibraryNode::LibraryNode(Env& env, const Declared& declared)
   std::vector<stampede_bytes> all;
   all.reserve(records.size());
   for (const std::string& record : records) all.push_back(BytesOf(record));
+  // Drawn after the library's own numbers, the first tick would move if it drew one more.
+  const auto draw_phase = [this] {
+    return Duration(env_.Random(1, declared_.tick.microseconds()));
+  };
+  const Duration phase = declared_.draws_tick_first ? draw_phase() : Duration();
   Step([&] { node_ = declared_.functions.start(all.data(), all.size()); });
-  env_.SetTimer(Duration(env_.Random(1, declared_.tick.microseconds())), [this] { Tick(); });
+  env_.SetTimer(declared_.draws_tick_first ? phase : draw_phase(), [this] { Tick(); });
 }
 
 LibraryNode::~LibraryNode() {
@@ -54,8 +65,18 @@ void LibraryNode::OnRequest(const Request& request, const harness::Operation& op
   std::uint64_t& latest = proposed_[request.client];
   latest = std::max(latest, request.number);
   bool is_taken = true;
-  Step([&] { is_taken = declared_.functions.propose(node_, BytesOf(command)); });
+  const bool bypasses_log = operation.ReadsOnly() && declared_.optional.read != nullptr;
+  const auto take = bypasses_log ? declared_.optional.read : declared_.functions.propose;
+  Step([&] { is_taken = take(node_, BytesOf(command)); });
   if (!is_taken) env_.Answer(request, harness::Result{harness::Outcome::kTemporarilyUnavailable});
+}
+
+bool LibraryNode::Act(std::string_view action, int target) {
+  const std::string name(action);
+  bool is_accepted = false;
+  Step([&] { is_accepted = declared_.optional.act(node_, name.c_str(), target); });
+  if (!is_accepted && !has_failed_) env_.Log("the action is refused");
+  return is_accepted;
 }
 
 void LibraryNode::Tick() {
@@ -82,14 +103,20 @@ void LibraryNode::Step(absl::FunctionRef<void()> call) {
   stampede_status status{};
   CallLibrary([&] {
     call();
-    status.ballot_node = status.vote = -1;
-    status.serving = true;
-    status.committed = applied_;
-    status.digest = map_.rows().digest();
-    if (!has_failed_) declared_.functions.status(node_, &status);
+    status = ReadStatus();
   });
   SyncIfChanged();
   if (!has_failed_) Report(status);
+}
+
+stampede_status LibraryNode::ReadStatus() {
+  stampede_status status{};
+  status.ballot_node = status.vote = -1;
+  status.serving = true;
+  status.committed = applied_;
+  status.digest = map_.rows().digest();
+  if (!has_failed_) declared_.functions.status(node_, &status);
+  return status;
 }
 
 void LibraryNode::Report(const stampede_status& status) {
@@ -97,18 +124,15 @@ void LibraryNode::Report(const stampede_status& status) {
   if (status.vote >= env_.nodes() || status.ballot_node >= env_.nodes() ||
       ((status.voters | status.pending_voters) & ~all.bits()) != 0)
     return Fail("a status names only nodes that exist, and those are numbered from 0");
-  summary_ = {
-      .epoch = status.epoch,
-      .term = status.ballot_node < 0
-                  ? status.term
-                  : TermOfBallot(status.term, static_cast<std::uint64_t>(status.ballot_node)),
-      .serving = status.serving,
-      .leading = status.leading,
-      .recovering = status.recovering,
-      .last = std::max(status.last, status.committed),
-      .committed = status.committed,
-      .voters = ReplicaSet::OfBits(status.voters),
-      .pending_voters = ReplicaSet::OfBits(status.pending_voters)};
+  summary_ = {.epoch = status.epoch,
+              .term = TermIn(status),
+              .serving = status.serving,
+              .leading = status.leading,
+              .recovering = status.recovering,
+              .last = std::max(status.last, status.committed),
+              .committed = status.committed,
+              .voters = ReplicaSet::OfBits(status.voters),
+              .pending_voters = ReplicaSet::OfBits(status.pending_voters)};
   if (status.vote >= 0) summary_.vote = NodeId::Replica(static_cast<std::uint16_t>(status.vote));
   digest_ = status.digest;
 }
@@ -122,14 +146,28 @@ File& LibraryNode::ChangeJournal() {
   return journal_;
 }
 
-void LibraryNode::Send(int to, int type, std::string_view bytes) {
+void LibraryNode::Sync(void (*synced)(void*, std::uint64_t), std::uint64_t token) {
+  is_synced_ = true;
+  env_.Sync([this, synced, token] {
+    if (synced != nullptr) Step([&] { synced(node_, token); });
+  });
+}
+
+void LibraryNode::Send(int to, int type, std::string_view bytes, std::string_view description) {
   if (to < 0 || to >= env_.nodes())
     return Fail(
         absl::StrCat("a message goes to one of the nodes 0 to ", env_.nodes() - 1, ", not ", to));
   if (type < 0 || static_cast<std::size_t>(type) >= declared_.message_types)
     return Fail(absl::StrCat("a message has a declared type, not ", type));
+  // The host asks Summary() for the message's term. The rest of the status may be half updated.
+  if (declared_.reads_term_at_sends && node_ != nullptr) {
+    const stampede_status status = ReadStatus();
+    summary_.epoch = status.epoch;
+    summary_.term = TermIn(status);
+  }
   SyncIfChanged();
-  env_.Send(static_cast<std::uint16_t>(to), static_cast<std::size_t>(type), std::string(bytes));
+  env_.Send(static_cast<std::uint16_t>(to), static_cast<std::size_t>(type), std::string(bytes),
+            std::string(description));
 }
 
 void LibraryNode::Apply(std::uint64_t index, std::string_view command) {
@@ -139,15 +177,33 @@ void LibraryNode::Apply(std::uint64_t index, std::string_view command) {
   }
   applied_ = index;
   env_.Execute(index, command);
-  if (command.empty()) return;
-  const std::optional<ReplicatedMap::Executed> executed = map_.Execute(command);
-  if (!executed.has_value()) return Fail("the library applies only commands that were proposed");
-  const auto proposed = proposed_.find(executed->request.client);
-  if (!executed->result.has_value() || proposed == proposed_.end() ||
-      proposed->second != executed->request.number)
+  if (!command.empty()) {
+    const std::optional<ReplicatedMap::Executed> executed = map_.Execute(command);
+    if (!executed.has_value()) return Fail("the library applies only commands that were proposed");
+    Respond(*executed);
+  }
+  ServeDueReads();
+}
+
+void LibraryNode::Respond(const ReplicatedMap::Executed& executed) {
+  const auto proposed = proposed_.find(executed.request.client);
+  if (!executed.result.has_value() || proposed == proposed_.end() ||
+      proposed->second != executed.request.number)
     return;
   SyncIfChanged();
-  env_.Answer(executed->request, *executed->result);
+  env_.Answer(executed.request, *executed.result);
+}
+
+void LibraryNode::ServeRead(std::uint64_t index, std::string_view command) {
+  if (!map_.Read(command).has_value()) return Fail("the library serves only reads that were asked");
+  reads_.emplace(index, command);
+  ServeDueReads();
+}
+
+void LibraryNode::ServeDueReads() {
+  while (!reads_.empty() && reads_.begin()->first <= applied_) {
+    if (const auto read = map_.Read(reads_.extract(reads_.begin()).mapped())) Respond(*read);
+  }
 }
 
 std::string_view LibraryNode::Snapshot() {
@@ -158,13 +214,21 @@ void LibraryNode::Restore(std::string_view snapshot) {
   const std::optional<std::uint64_t> index = map_.Load(snapshot);
   if (!index.has_value()) return Fail("the library restores only snapshots that were taken");
   applied_ = *index;
+  ServeDueReads();
+}
+
+std::int64_t LibraryNode::Option(std::string_view name) {
+  for (const auto& [declared, value] : declared_.options) {
+    if (declared == name) return value;
+  }
+  Fail("the configuration declares the option " + std::string(name));
+  return 0;
 }
 
 bool LibraryNode::IsPlanted(std::string_view defect) {
-  const auto found = std::ranges::find(declared_.defects, defect);
-  if (found != declared_.defects.end()) return env_.IsPlanted(found - declared_.defects.begin());
-  Fail("the configuration declares the defect " + std::string(defect));
-  return false;
+  if (std::ranges::count(declared_.defects, defect) == 0)
+    Fail("the configuration declares the defect " + std::string(defect));
+  return std::ranges::count(declared_.planted, defect) > 0;
 }
 
 void LibraryNode::Fail(std::string_view claim) {

@@ -9,6 +9,8 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/replica_summary.h"
@@ -30,6 +32,12 @@ struct LibraryFunctions {
   decltype(&node_free) free;
 };
 
+// Apart from those, because a project keeps the crate that it was created with.
+struct OptionalFunctions {
+  bool (*read)(void* node, stampede_bytes command) = nullptr;
+  bool (*act)(void* node, const char* action, int target) = nullptr;
+};
+
 class LibraryNode {
  public:
   struct Declared {
@@ -37,6 +45,12 @@ class LibraryNode {
     std::size_t message_types = 0;
     std::span<const std::string_view> defects;
     Duration tick;
+    bool reads_term_at_sends = false;
+    OptionalFunctions optional = {};
+    // Of this run:
+    std::vector<std::string_view> planted = {};
+    std::vector<std::pair<std::string_view, std::int64_t>> options = {};
+    bool draws_tick_first = false;
   };
   struct Shown {
     SharedMap<std::string, std::int64_t> rows;
@@ -50,6 +64,8 @@ class LibraryNode {
 
   void OnMessage(const Message& message);
   void OnRequest(const Request& request, const harness::Operation& operation);
+  // Returns whether the library has accepted the action.
+  bool Act(std::string_view action, int target);
   ReplicaSummary Summary() const { return summary_; }
   std::uint64_t StateDigest() const { return digest_; }
   Shown State() const { return {map_.rows()}; }
@@ -60,8 +76,11 @@ class LibraryNode {
   static LibraryNode* Running();
   Env& env() { return env_; }
   std::uint64_t applied() const { return applied_; }
-  void Send(int to, int type, std::string_view bytes);
+  std::int64_t Option(std::string_view name);
+  void Send(int to, int type, std::string_view bytes, std::string_view description);
   File& ChangeJournal();
+  void Sync(void (*synced)(void*, std::uint64_t), std::uint64_t token);
+  void ServeRead(std::uint64_t index, std::string_view command);
   void Apply(std::uint64_t index, std::string_view command);
   std::string_view Snapshot();
   void Restore(std::string_view snapshot);
@@ -74,8 +93,11 @@ class LibraryNode {
   void Tick();
   void CallLibrary(absl::FunctionRef<void()> call);
   void Step(absl::FunctionRef<void()> call);
+  stampede_status ReadStatus();
   void Report(const stampede_status& status);
   void SyncIfChanged();
+  void Respond(const ReplicatedMap::Executed& executed);
+  void ServeDueReads();
 
   Env& env_;
   const Declared declared_;
@@ -91,6 +113,7 @@ class LibraryNode {
   std::string snapshot_;
   std::map<std::uint16_t, std::uint64_t>
       proposed_;  // by client: the request that awaits a response
+  std::multimap<std::uint64_t, std::string> reads_;  // by the index that they wait for
   ReplicaSummary summary_;
   std::uint64_t digest_ = 0;
 };

@@ -71,6 +71,13 @@ std::optional<ReplicatedMap::Executed> ReplicatedMap::Execute(std::string_view c
   return executed;
 }
 
+std::optional<ReplicatedMap::Executed> ReplicatedMap::Read(std::string_view command) const {
+  if (command.find(" read ") != command.find(' ')) return std::nullopt;
+  ReplicatedMap without_clients;
+  without_clients.rows_ = rows_;
+  return without_clients.Execute(command);
+}
+
 // The index, a line for each client, and one for each row.
 std::string ReplicatedMap::Save(std::uint64_t index) const {
   std::string text = absl::StrCat("snapshot ", index);

@@ -28,6 +28,8 @@ class ReplicatedMap {
   static std::string CommandOf(const Request& request, const harness::Operation& operation);
   // Returns nothing if CommandOf() has not made the command.
   std::optional<Executed> Execute(std::string_view command);
+  // Executes a read outside the log. Returns nothing for any other command.
+  std::optional<Executed> Read(std::string_view command) const;
 
   std::string Save(std::uint64_t index) const;
   // Returns the index, or nothing if Save() has not made the snapshot.

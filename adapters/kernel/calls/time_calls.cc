@@ -17,6 +17,8 @@ Result ReadClock(Process& process, clockid_t clock, timespec* time) {
   const auto origin = process.system().clocks.OriginOf(clock);
   if (!origin.has_value()) return -EINVAL;
   process.NotePolling();
+  if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI)
+    process.system().clocks.NoteReadOfWall();
   const Duration passed = process.env().Now() - LocalTime() + *origin;
   *time =
       TimespecOf(Clocks::IsOfProcessor(clock) ? process.processor_time().value_or(passed) : passed);

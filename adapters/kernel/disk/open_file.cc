@@ -25,6 +25,14 @@ Result Struck(Process& process, std::string_view call, std::uint64_t inode, int 
   return -error;
 }
 
+// A refused status file says nothing about how a server handles a refused write to its log.
+void ReportNoSpace(const Process& process, bool is_of_log) {
+  ReportHitInStep(FaultHit::kFullDisk);
+  if (is_of_log ||
+      process.FindAny<OpenFile>([](OpenFile& file) { return file.is_log(); }) == nullptr)
+    stampede::internal::NoteSymptom(FaultHit::kNoSpace);
+}
+
 constexpr std::uint64_t kBlock = hosted::internal::Content::kBlockSize;
 
 std::uint64_t RoundUp(std::uint64_t at, std::uint64_t unit) {
@@ -64,7 +72,7 @@ bool IsAligned(int flags, std::int64_t offset, std::size_t size) {
 Result CheckRoomForName(Process& process, std::string_view call, std::string_view name) {
   if (IsForbidden(process, hosted::internal::ParentOf(name), S_IWUSR)) return -EACCES;
   if (!process.volume().faults().full || !process.system().hazards.failing_calls) return 0;
-  ReportHitInStep(FaultHit::kFullDisk);
+  ReportNoSpace(process, /*is_of_log=*/false);
   return Struck(process, call, hosted::internal::ParentOf(name), ENOSPC);
 }
 
@@ -169,7 +177,7 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
     }
   }
   if (room < bytes.size()) {
-    ReportHitInStep(FaultHit::kFullDisk);
+    ReportNoSpace(process_, is_log());
     end_of_room_ = begin + room;
     if (room == 0) return Struck(process_, "write", inode_, ENOSPC);
     volume.TellFailure("write", inode_,
@@ -181,6 +189,7 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   bytes = bytes.substr(0, taken);
   process_.BeforeUseOf(inode_);
   volume.Write(inode_, begin, bytes);
+  has_written_ = true;
   process_.AfterChangeOf(inode_, offset, bytes);
   // Another thread may write through this descriptor while the sync is under way.
   if (advances) offset_ = offset + std::ssize(bytes);
@@ -203,6 +212,7 @@ Result OpenFile::Write(std::string_view bytes) {
 
 Result OpenFile::SyncRange(std::uint64_t begin, std::uint64_t end) {
   if (partition_ == Partition::kSharedMemory) return 0;
+  has_synced_ = true;
   process_.BeforeUseOf(inode_);
   const bool synced = process_.WaitForDisk([&](std::function<void()> done) {
     if (!is_folder()) return process_.volume().SyncFile(inode_, std::move(done), begin, end);
@@ -243,7 +253,7 @@ Result OpenFile::Reserve(std::int64_t begin, std::int64_t end, bool grows) {
                                                                  static_cast<std::uint64_t>(end));
   };
   if (process_.volume().faults().full && !has_room()) {
-    ReportHitInStep(FaultHit::kFullDisk);
+    ReportNoSpace(process_, is_log());
     return Struck(process_, "fallocate", inode_, ENOSPC);
   }
   if (grows && end > size()) Resize(end, /*reserves=*/begin <= size());

@@ -24,6 +24,8 @@ class OpenFile final : public Description {
   std::uint64_t inode() const { return inode_; }
   bool is_folder() const { return hosted::internal::IsFolder(inode_); }
   std::int64_t size() const;
+  // Whether the program has both written and synced through this description.
+  bool is_log() const { return has_written_ && has_synced_; }
 
   Result Read(std::span<char> bytes) override;
   Result Write(std::string_view bytes) override;
@@ -57,6 +59,8 @@ class OpenFile final : public Description {
   const Partition partition_ = PartitionOf(process_, inode_);  // it outlasts the name
   std::int64_t offset_ = 0;
   std::optional<std::uint64_t> end_of_room_;  // where a full disk has last stopped a write
+  bool has_written_ = false;
+  bool has_synced_ = false;
 };
 
 // openat(2).

@@ -390,7 +390,9 @@ void Machine::RunProgram() {
     if (step == CurrentRunPosition().step)
       guest().on_long_turn = std::bind_front(&Machine::TellWhereItHangs, this);
   }
+  clocks_.has_read_wall = 0;
   RunUntilTrap();
+  if (clocks_.has_read_wall != 0) system().clocks.NoteReadOfWall();
   if (guest().cannot_be_patched()) Note(CaveatKind::kNoStalls, "");
   for (const auto& other : threads_) {
     if (other->spin.waits) other->looked_at = 0;  // its memory may have changed
@@ -432,6 +434,7 @@ bool Machine::FollowRemap() {
 
 std::int64_t Machine::ReadClock(bool is_wall) {
   NotePolling();
+  if (is_wall) system().clocks.NoteReadOfWall();
   clocks_.uptime += kNanosecondsOfALook;
   return clocks_.uptime + (is_wall ? clocks_.wall_ahead : 0);
 }

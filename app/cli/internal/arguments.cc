@@ -5,6 +5,7 @@
 #include <set>
 
 #include "CLI/CLI.hpp"
+#include "absl/strings/str_join.h"
 #include "stampede/cli/internal/help.h"
 #include "stampede/cli/internal/text.h"
 #include "stampede/core/internal/number_text.h"
@@ -345,6 +346,9 @@ absl::StatusOr<bool> Arguments::Parse(int argc, const char* const* argv) {
       commands.push_back(command->get_name());
     const std::string first = argc > 1 ? argv[1] : "";
     const bool known = std::find(commands.begin(), commands.end(), first) != commands.end();
+    if (argc == 1 && !commands.empty())
+      return absl::InvalidArgumentError("name one of the commands: " +
+                                        absl::StrJoin(commands, ", "));
     if (first.empty() || first[0] == '-' || known || commands.empty())
       return absl::InvalidArgumentError(error.what());
     return absl::InvalidArgumentError("there is no command '" + first + "'" +

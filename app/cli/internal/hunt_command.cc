@@ -271,8 +271,8 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   AddLongHunts(command, *options);
   if (context.takes_node) AddMaelstromOptions(command);
   options->children.AddTo(command);
-  command.Usual({"--runs", "--for", "--seed", "--jobs", "--replicas", "--set", "--defect",
-                 "--keep-going", "--out", "--format"});
+  command.Usual({"--runs", "--for", "--seed", "--jobs", "--replicas", "--clients", "--set",
+                 "--defect", "--keep-going", "--baseline", "--out", "--format"});
   NoteWhatHasNoEffect(command, *options);
   return {.run = [options] { return RunHunt(*options); },
           .check = [options] { return CheckHuntArguments(*options); },

@@ -23,7 +23,12 @@ const char* UsualSourcesOfChance() {
   switch (internal::LanguageOfNodes()) {
     case internal::NodeLanguage::kCpp:
       return "no static variables,\nno clock, no std::rand(), no addresses, no hash map iteration "
-             "order,\nno padding of structs in messages or records";
+             "order,\nno uninitialized memory, no padding of structs in messages or records";
+    case internal::NodeLanguage::kCLibrary:
+    case internal::NodeLanguage::kRustLibrary:
+      return "no global variables,\nno addresses, no uninitialized memory, no padding of structs "
+             "in "
+             "messages or records";
     case internal::NodeLanguage::kPython:
       return "no library state,\nno id(), no iteration over sets of objects, no clock or "
              "randomness from an extension module";
@@ -91,7 +96,7 @@ double SecondsOf(std::chrono::duration<double> elapsed) {
 
 std::string ShowNeverCameUp(const HuntSummary& summary, const Style& style) {
   if (summary.state.counts.runs == 0) return "";
-  NamedTotals totals = summary.state.counts.named;
+  NamedTotals totals = CoveredTotals(summary.state.counts);
   // The message types of a simulated kernel are not the user's code.
   if (summary.outline().Has("servers")) totals.received.clear();
   const std::vector<std::string> never = NeverCameUp(totals, summary.state.possible_faults);
@@ -106,7 +111,7 @@ std::string ShowNeverCameUp(const HuntSummary& summary, const Style& style) {
 
 std::string ShowCoverage(const NamedCounts& totals) {
   if (totals.runs == 0) return "";
-  const NamedTotals& named = totals.named;
+  const NamedTotals named = CoveredTotals(totals);
   std::string counts;
   const auto add = [&](const char* what, const std::vector<NamedTally>& tallies) {
     if (tallies.empty()) return;
@@ -407,7 +412,9 @@ std::string ShowSummary(const HuntSummary& summary, const internal::Verdict& ver
   if (!has_found) text += ShowUnrepeated(state);
   text += ShowDirectories(summary, output.program, style) + ShowOutcome(summary, verdict, style);
   if (summary.is_stored()) text += ShowGroups(summary, output.merged_folder, style);
-  text += ShowOverview(summary.overview(), output.replay_command);
+  // The finding says all that an overview of its run would.
+  if (summary.failing_runs() > 1 || summary.is_stored())
+    text += ShowOverview(summary.overview(), output.replay_command);
   if (summary.failing_runs() > 1 && !output.rerun_command.empty())
     text += "After a fix, repeat them all: " + output.rerun_command + "\n";
   return text + ShowNondeterminism(summary, style);

@@ -88,7 +88,7 @@ std::string_view DescribeStrategy(Strategy strategy) {
       return "keeps one replica down or disconnected for 64 to 1,000 timeouts";
     case Strategy::kMarathons: return "long, quiet runs with thousands of operations";
     case Strategy::kStragglers:
-      return "stalls one request while the other replicas go on, and then lets it land";
+      return "stalls one request during a takeover from a zombie, and then lets it land";
     case Strategy::kRounds: return "a mute and a deaf replica for each term and message type";
   }
   return "";

@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "absl/strings/str_split.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/internal/number_text.h"
 
@@ -37,6 +38,9 @@ constexpr OptionOfMaelstrom kWithMaelstrom[] = {
     {"--node-timeout", "How long your node waits for a silent one. Default: 1s"},
     {"--message-types", "Message types that are too rare to be learned, comma-separated"},
     {"--paths", "More absolute paths that the node may read, comma-separated"}};
+
+constexpr OptionOfMaelstrom kNodeList = {
+    "--nodes", "Names such as n1,n2. Only their number counts: nodes are named from n0"};
 
 // `hunt` has these too, with units.
 constexpr OptionOfMaelstrom kWithoutUnits[] = {
@@ -82,6 +86,12 @@ MaelstromOptions MaelstromOptions::TakeFrom(std::vector<std::string>& words) {
     if (HasOption(words, name)) taken.values[name] = TakeNodeOption(words, name);
   }
   if (taken.command.empty()) return taken;
+  if (const std::string name(kNodeList.name);
+      HasOption(words, name)) {  // as in Maelstrom, --node-count overrides it
+    const std::string names = TakeNodeOption(words, name);
+    const std::vector<std::string> list = absl::StrSplit(names, ',', absl::SkipWhitespace());
+    taken.values.try_emplace("--node-count", std::to_string(list.size()));
+  }
   for (const OptionOfMaelstrom& option : kWithoutUnits) {
     std::vector<std::string> others = words;
     const std::string value = TakeNodeOption(others, std::string(option.name));
@@ -183,6 +193,7 @@ CommandWork TestCommand(Subcommand& command, const CommandContext&) {
       .Required();
   command.Add("--concurrency", Unread(),
               "Clients, such as 4, or 2n for two per node. Default: 1n in the first run");
+  command.Add(std::string(kNodeList.name), Unread(), kNodeList.help);
   for (const auto& [name, help] : kWithoutUnits) command.Add(std::string(name), Unread(), help);
   AddMaelstromOptions(command);
   return {.run = [] {

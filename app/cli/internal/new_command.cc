@@ -4,10 +4,16 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <fnmatch.h>
 #include <iostream>
 #include <system_error>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/hunt/files/files.h"
@@ -149,6 +155,44 @@ absl::Status CheckChoice(const NewOptions& options) {
           : "--protocol is for C++: in " + options.language + " there is one kind of project");
 }
 
+// Whether a Cargo.toml's `members` has the package at this relative path.
+bool ListsMember(const std::string& manifest, const std::string& path) {
+  std::string text;  // without comments and spaces
+  for (const absl::string_view line : absl::StrSplit(manifest, '\n'))
+    absl::StrAppend(
+        &text, "\n",
+        absl::StrReplaceAll(line.substr(0, line.find('#')), {{" ", ""}, {"\t", ""}, {"\r", ""}}));
+  text = absl::StrReplaceAll(text, {{"\nworkspace.members=", "\nmembers="}});
+  const std::size_t begin = text.find("\nmembers=");
+  if (begin == std::string::npos) return false;
+  const std::string wanted = absl::StrReplaceAll(path, {{" ", ""}});
+  const std::vector<std::string> parts = absl::StrSplit(text.substr(begin), absl::ByAnyChar("\"'"));
+  for (std::size_t i = 1; i < parts.size() && !absl::StrContains(parts[i - 1], "]"); i += 2) {
+    const std::string pattern(absl::StripSuffix(absl::StripPrefix(parts[i], "./"), "/"));
+    if (fnmatch(pattern.c_str(), wanted.c_str(), FNM_PATHNAME) == 0) return true;
+  }
+  return false;
+}
+
+// Cargo refuses a package below a workspace, unless it is a member or a workspace of its own. It
+// also refuses a member that is a workspace, as with members = ["crates/*"].
+absl::Status FitIntoWorkspace(const std::string& folder) {
+  std::error_code error;
+  const std::filesystem::path project = std::filesystem::canonical(folder, error);
+  for (auto above = project; above.has_relative_path();) {
+    above = above.parent_path();
+    const auto manifest = ReadFile((above / "Cargo.toml").string());
+    if (manifest.ok() && ListsMember(*manifest, project.lexically_relative(above).string()))
+      return absl::OkStatus();
+  }
+  const auto own = ReadFile(folder + "/Cargo.toml");
+  if (!own.ok()) return own.status();
+  return WriteFile(folder + "/Cargo.toml",
+                   *own +
+                       "\n# Delete this line and the next if you add the project to the members of "
+                       "a workspace.\n[workspace]\n");
+}
+
 void SayHowToHuntNode(const NewProject& project, const Program& program) {
   const bool is_go = project.kind.name == "go";
   const std::string hunt =
@@ -196,6 +240,9 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
     const absl::Status copied =
         CopyPackage(is_go ? package : crate, project->folder + "/third_party/stampede");
     if (!copied.ok()) return RefuseInput(copied);
+  }
+  if (kind == "library-rust") {
+    if (auto status = FitIntoWorkspace(project->folder); !status.ok()) return RefuseInput(status);
   }
   if (project->kind.name == "binary") {
     std::cout << "Created " << options.name << "/, which hunts Debian's Redis. Next:\n\n  cd "

@@ -104,7 +104,7 @@ ShrinkLimits ShrinkLimitsOf(std::optional<std::chrono::milliseconds> time, Progr
   limits.stop = &ListenForInterrupts();
   limits.progress = [&line](std::size_t steps_before, const ShrinkProgress& progress) {
     line.Update([&](auto) {
-      return "shrinking a scenario of " + std::to_string(steps_before) + " lines: now " +
+      return "shrinking a scenario of " + std::to_string(steps_before) + " actions: now " +
              std::to_string(progress.steps) + ", " + WithCommas(progress.runs) + " runs";
     });
   };

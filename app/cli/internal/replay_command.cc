@@ -60,7 +60,9 @@ std::string HowToBreak(const ReplayOptions& options) {
     case internal::NodeLanguage::kPython: return instead + "Call breakpoint() in the node";
     case internal::NodeLanguage::kGo: return instead + "Replay with --node \"dlv debug\"";
     case internal::NodeLanguage::kOther: return instead + "Attach a debugger to the program";
-    case internal::NodeLanguage::kCpp: break;
+    case internal::NodeLanguage::kCpp:
+    case internal::NodeLanguage::kCLibrary:
+    case internal::NodeLanguage::kRustLibrary: break;
   }
   return "no debugger is attached to this process; start it as `gdb --args " +
          options.context.program.Typed("replay " + ShellWord(options.runs.front())) +

@@ -34,6 +34,19 @@ struct FaultHit {
     kStoreErrorAfter,
     kStoreThrottling,
     kStoreStaleList,
+    kStoreShortPage,
+    kStoreEmptyPage,
+    kStoreConflict,
+    // Only coverage and adversaries look at these: see NoteSymptom().
+    kNoSpace,       // a full disk refuses or cuts a call, or blocks a sync
+    kBacklog,       // a server's unread data to a stopped peer grows
+    kFullBacklog,   // and has filled the connection
+    kClockSetBack,  // a program reads the wall clock
+    kCrash,
+    kRestart,
+    kKill,
+    kGarbage,
+    kRot,
     kStep,  // the node has taken a step, whose input includes its clocks
   };
   Kind kind = kCut;
@@ -61,6 +74,23 @@ inline void ReportHit(const FaultHit& hit) {
 void ReportHitInStep(FaultHit::Kind kind, std::string_view site = {});
 // How many of those this thread has reported, in all of its runs. Adversaries aim at a change.
 std::uint64_t CountHitsInSteps(FaultHit::Kind kind);
+
+// A set of FaultHit::Kind, with a bit for each.
+using Symptoms = std::uint64_t;
+static_assert(FaultHit::kStep < 64);
+constexpr Symptoms SymptomOf(FaultHit::Kind kind) {
+  return Symptoms{1} << kind;
+}
+// Notes that the code under test has met a fault, and tells no listener. ReportHitInStep() does
+// this too. A hunt counts a fault as covered only if some run has met it.
+void NoteSymptom(FaultHit::Kind kind);
+// Those that this thread has noted since the previous call.
+Symptoms TakeSymptoms();
+
+// Notes how full a server's connection to a stopped peer is, per million.
+void NoteBacklog(std::uint32_t fullness);
+// The highest value that this thread has noted since the previous call.
+std::uint32_t TakeBacklog();
 
 }  // namespace stampede::internal
 

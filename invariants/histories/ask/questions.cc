@@ -458,36 +458,79 @@ Inquiry Inquire(std::string_view text, const ReadOptions& options,
   return all;
 }
 
-TieReading SettleTies(const ReadOptions& options, const RecordedHistory& passing,
-                      bool has_real_time, Judge judge) {
-  constexpr std::uint64_t kMaxClients = 64;
-  const RecordedHistory::Guesses& guesses = passing.guesses;
-  if (guesses.ties == 0) return {};
-  const auto verdict_of = [&](std::uint32_t order) {
-    ReadOptions stricter = options;
-    stricter.tie_order = order;
-    const auto judged = judge(stricter);
-    return judged.ok() ? judged->verdict : Verdict::kUnknown;
-  };
-  const Verdict strictest = verdict_of(0);
-  const std::string advice =
-      " Operations with equal times count as overlapping, which can hide a violation. Log finer "
-      "times";
-  if (strictest == Verdict::kOk && (guesses.unordered_ties == 0 || !has_real_time)) return {};
-  // The strictest order includes that of each client.
-  const std::uint64_t clients = strictest == Verdict::kOk ? 0 : guesses.client_orders;
-  for (std::uint32_t order = 1; order <= std::min(clients, kMaxClients); ++order) {
-    if (verdict_of(order) != Verdict::kViolation) continue;
-    return {order,
-            "the verdict depends on a tie: a client that never has two calls open otherwise counts "
-            "as making its calls with equal times in the order of the file. If they may overlap, "
-            "give --order time"};
+namespace {
+
+constexpr const char* kOnlyInFileOrder =
+    "the verdict depends on a tie: the history fails if operations with equal times happened in "
+    "the order of the file, and passes if they may overlap. Give --order line for the first, or "
+    "--order time for the second";
+
+// Returns a reading that fails because of the order of the file.
+std::optional<ReadOptions> FindFailingClientOrder(ReadOptions options,
+                                                  const RecordedHistory& strictest, Judge judge) {
+  // One reading is enough, unless clients share a scope. Only a short log can afford one for each.
+  constexpr std::uint64_t kMaxEvents = 50'000;
+  const std::uint64_t affordable = kMaxEvents / (strictest.history.lines.size() + 1);
+  const std::uint64_t readings =
+      std::min(strictest.guesses.client_orders, std::clamp<std::uint64_t>(affordable, 1, 64));
+  for (std::uint32_t order = 1; order <= readings; ++order) {
+    options.tie_order = order;
+    const auto judged = judge(options);
+    if (!judged.ok() || judged->verdict == Verdict::kUnknown) break;
+    if (judged->verdict == Verdict::kViolation) return options;
   }
-  return {std::nullopt, (strictest == Verdict::kViolation
-                             ? "ties decide this verdict: the history fails if each return came "
-                               "before the calls with the same time."
-                             : "ties may decide this verdict: not all their orders were checked.") +
-                            advice};
+  return std::nullopt;
+}
+
+// A list of events that needs no sorting is first read in the order of its lines.
+TieReading SettleTiesOfViolation(ReadOptions options, const RecordedHistory& failing, Judge judge) {
+  if (options.order.has_value() || failing.order != HistoryOrder::kTime || failing.out_of_order > 0)
+    return {};
+  options.order = HistoryOrder::kTime;
+  const auto judged = judge(options);
+  if (!judged.ok() || judged->verdict == Verdict::kViolation) return {};
+  if (judged->verdict == Verdict::kOk)
+    return {std::move(options), /*is_undecided=*/true, kOnlyInFileOrder};
+  if (judged->file.guesses.ties == 0) return {};  // both readings are the same
+  return {std::nullopt, /*is_undecided=*/true,
+          "the verdict may depend on a tie: the history fails if operations with equal times "
+          "happened in the order of the file, and the check in which they may overlap did not "
+          "finish. Give --order line if the order of the file is true"};
+}
+
+}  // namespace
+
+TieReading SettleTies(const ReadOptions& options, const Interpretation& first, bool has_real_time,
+                      Judge judge) {
+  if (first.verdict == Verdict::kViolation)
+    return SettleTiesOfViolation(options, first.file, judge);
+  const RecordedHistory::Guesses& guesses = first.file.guesses;
+  if (first.verdict != Verdict::kOk || guesses.ties == 0) return {};
+  ReadOptions stricter = options;
+  stricter.tie_order = 0;
+  stricter.tie_scope = !has_real_time                       ? TieScope::kClient
+                       : first.file.history.keys.size() > 1 ? TieScope::kKey
+                                                            : TieScope::kTime;
+  const auto strictest = judge(stricter);
+  const Verdict verdict = strictest.ok() ? strictest->verdict : Verdict::kUnknown;
+  if (verdict == Verdict::kOk && (guesses.unordered_ties == 0 || !has_real_time)) return {};
+  const bool is_declared = options.order == HistoryOrder::kLine;
+  // The strictest order includes that of each client.
+  if (strictest.ok() && verdict != Verdict::kOk && (is_declared || !guesses.has_backward_times)) {
+    if (auto failing = FindFailingClientOrder(stricter, strictest->file, judge)) {
+      if (!is_declared) return {std::nullopt, /*is_undecided=*/true, kOnlyInFileOrder};
+      return {std::move(failing), /*is_undecided=*/false,
+              "the verdict depends on a tie: with --order line, each client has made its calls "
+              "with equal times in the order of the file"};
+    }
+  }
+  return {.note = std::string(verdict == Verdict::kViolation
+                                  ? "ties decide this verdict: the history fails if each return "
+                                    "came before the calls with the same time."
+                                  : "ties may decide this verdict: not all their orders were "
+                                    "checked.") +
+                  " Operations with equal times count as overlapping, which can hide a violation. "
+                  "Log finer times"};
 }
 
 }  // namespace stampede::internal

@@ -43,14 +43,17 @@ struct Inquiry {
 Inquiry Inquire(std::string_view text, const ReadOptions& options,
                 const absl::StatusOr<Interpretation>& first, Judge judge);
 
-// Whether a history passes only because operations with equal times overlap (read/ties.h).
+// Whether the order of events with equal times decides the verdict (read/ties.h). The file suggests
+// such an order, but only the user knows that it is true, and says so with ReadOptions::order.
 struct TieReading {
-  std::optional<std::uint32_t> order = {};  // a true order of the ties with which it fails
-  std::string note = {};                    // empty if it passes in every order
+  std::optional<ReadOptions> options = {};  // the reading to report; unset: the first one
+  bool is_undecided = false;                // it passes, but fails in the order of the file
+  std::string note = {};                    // empty if ties do not matter
 };
-// `passing` was read with `options`. `has_real_time`: the level compares times across clients.
-TieReading SettleTies(const ReadOptions& options, const RecordedHistory& passing,
-                      bool has_real_time, Judge judge);
+// `first` is the result of `judge(options)`. `has_real_time`: the level compares times across
+// clients.
+TieReading SettleTies(const ReadOptions& options, const Interpretation& first, bool has_real_time,
+                      Judge judge);
 
 }  // namespace stampede::internal
 

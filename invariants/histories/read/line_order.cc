@@ -139,7 +139,7 @@ std::vector<std::string> LineOrder::Notes() const {
   return notes;
 }
 
-absl::Status LineOrder::Sort(const PackedRecords& records, std::optional<std::uint32_t> tie_order,
+absl::Status LineOrder::Sort(const PackedRecords& records, const ReadOptions& options,
                              std::vector<PlacedRecord>& places, PassedOver& counts) const {
   // Ties keep their line order.
   const auto sort_by = [&places](const auto& compare) {
@@ -163,7 +163,8 @@ absl::Status LineOrder::Sort(const PackedRecords& records, std::optional<std::ui
     events.push_back(
         {place.time, place.record, place.call, place.process + 1, key, !place.invokes});
   }
-  SortByTime(events, tie_order, counts);
+  SortByTime(events, options, counts);
+  if (late() > 0) counts[std::string(kBackwardTimes)] = 1;
   for (std::size_t i = 0; i < events.size(); ++i) {
     const TimedEvent& event = events[i];
     places[i] = {event.record, event.client - 1, event.call, !event.ends, 0, event.time};

@@ -45,15 +45,17 @@ class LineOrder {
   // to belong to the operation rather than to the line.
   absl::Status CheckFields(const std::vector<PlacedRecord>& places);
   HistoryOrder order() const { return order_; }
-  // The number of lines that are out of order by order(). 0 means that no sorting is needed.
+  // The number of lines that are out of order by order().
   std::uint64_t late() const;
+  // Whether Sort() is needed: a line is late, or the user has asked that only times count.
+  bool sorts() const { return late() > 0 || (asked_ == HistoryOrder::kTime && by_time_.all()); }
   // The number of the first such line.
   std::uint32_t first_late() const;
   // Notes for the user about an index or time that disagrees with order(), or was ignored.
   std::vector<std::string> Notes() const;
 
   // Sorts `places` by order(). See ties.h for equal times.
-  absl::Status Sort(const PackedRecords& records, std::optional<std::uint32_t> tie_order,
+  absl::Status Sort(const PackedRecords& records, const ReadOptions& options,
                     std::vector<PlacedRecord>& places, PassedOver& counts) const;
 
  private:

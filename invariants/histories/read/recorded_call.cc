@@ -558,7 +558,7 @@ absl::Status RecordedCalls::Give(const ReadOptions& options, RecordSink sink,
   for (const auto& [other, ok, empty] : statuses_) {
     if (ok > 0 && empty > 0) passed_over[std::string(kEmptyStatuses)] += empty;
   }
-  SortByTime(order_, options.tie_order, passed_over);
+  SortByTime(order_, options, passed_over);
   Record record;
   for (const TimedEvent& timed : order_) {
     records_.Read(timed.record, record);

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <tuple>
+#include <utility>
 
 namespace stampede {
 namespace {
@@ -56,10 +57,42 @@ bool IsUnordered(std::span<const TimedEvent> tie, const std::vector<bool>& is_in
   });
 }
 
+bool AscendsInFile(const std::vector<CallEvents>& spans, const TimedEvent* CallEvents::*side) {
+  const TimedEvent* previous = nullptr;
+  for (const CallEvents& span : spans) {
+    if (span.*side == nullptr) continue;
+    if (previous != nullptr && (span.*side)->time < previous->time) return false;
+    previous = span.*side;
+  }
+  return true;
+}
+
+std::uint32_t ScopeOf(const TimedEvent& event, TieScope scope) {
+  if (scope == TieScope::kTime) return 0;
+  return scope == TieScope::kKey ? event.key : event.client;
+}
+
+// By scope: the chained clients that end a call there and begin a later one. REQUIRES: the calls of
+// `tie` precede its returns.
+std::map<std::uint32_t, std::vector<std::uint32_t>> ClientsToOrder(
+    std::span<const TimedEvent> tie, TieScope scope, const std::set<std::uint32_t>& chained) {
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> last_call;
+  std::map<std::uint32_t, std::vector<std::uint32_t>> clients;
+  for (const TimedEvent& event : tie) {
+    if (!chained.contains(event.client)) continue;
+    std::uint32_t& last = last_call[{ScopeOf(event, scope), event.client}];
+    if (!event.ends) {
+      last = std::max(last, event.call);
+    } else if (event.call < std::exchange(last, 0)) {
+      clients[ScopeOf(event, scope)].push_back(event.client);
+    }
+  }
+  return clients;
+}
+
 }  // namespace
 
-void SortByTime(std::vector<TimedEvent>& events, std::optional<std::uint32_t> tie_order,
-                PassedOver& counts) {
+void SortByTime(std::vector<TimedEvent>& events, const ReadOptions& options, PassedOver& counts) {
   std::ranges::sort(events, [](const TimedEvent& a, const TimedEvent& b) {
     return std::tie(a.time, a.ends, a.record) < std::tie(b.time, b.ends, b.record);
   });
@@ -75,19 +108,28 @@ void SortByTime(std::vector<TimedEvent>& events, std::optional<std::uint32_t> ti
     is_instant.push_back(begin != nullptr && end != nullptr && begin->time == end->time);
   const std::set<std::uint32_t> chained = ChainedClients(spans);
   counts[std::string(kTies)] = ties.size();
-  counts[std::string(kClientOrders)] = chained.size();
+  if (!AscendsInFile(spans, &CallEvents::begin) && !AscendsInFile(spans, &CallEvents::end))
+    counts[std::string(kBackwardTimes)] = 1;
   counts[std::string(kUnorderedTies)] = static_cast<std::uint64_t>(std::ranges::count_if(
       ties, [&](const auto& tie) { return IsUnordered(tie, is_instant, chained); }));
-  if (!tie_order.has_value() || *tie_order > chained.size()) return;
+  if (!options.tie_order.has_value()) return;
 
-  const bool is_strictest = *tie_order == 0;
-  const std::uint32_t chosen = is_strictest ? 0 : *std::next(chained.begin(), *tie_order - 1);
-  const auto place = [&](const TimedEvent& event) {
-    const bool is_in_turn = is_strictest ? is_instant[event.call] : event.client == chosen;
-    const int around = event.ends == is_strictest ? 0 : 2;
-    return std::tuple(is_in_turn ? 1 : around, event.call, event.ends);
-  };
-  for (const std::span<TimedEvent> tie : ties) std::ranges::sort(tie, {}, place);
+  const std::uint32_t order = *options.tie_order;
+  std::uint64_t& client_orders = counts[std::string(kClientOrders)];
+  for (const std::span<TimedEvent> tie : ties) {
+    const auto clients = ClientsToOrder(tie, options.tie_scope, chained);
+    for (const auto& [scope, its] : clients)
+      client_orders = std::max<std::uint64_t>(client_orders, its.size());
+    const auto is_in_turn = [&](const TimedEvent& event) -> bool {
+      if (order == 0) return is_instant[event.call];
+      const auto its = clients.find(ScopeOf(event, options.tie_scope));
+      return its != clients.end() && its->second[(order - 1) % its->second.size()] == event.client;
+    };
+    std::ranges::sort(tie, {}, [&](const TimedEvent& event) {
+      const int around = event.ends == (order == 0) ? 0 : 2;
+      return std::tuple(is_in_turn(event) ? 1 : around, event.call, event.ends);
+    });
+  }
 }
 
 }  // namespace stampede

@@ -3,17 +3,19 @@
 // By default, operations whose events have the same time overlap. That blames no correct system,
 // but may hide a violation. ReadOptions::tie_order asks for a stricter order:
 //   0       every return precedes the calls of its time. That need not be true.
-//   k >= 1  the k-th client that never has two calls open makes them in the order of the file. That
-//           is true. One sequence of events cannot say it of two clients without also ordering the
-//           calls of one after those of the other.
+//   k >= 1  a client that never has two calls open makes them in the order of the file. One
+//           sequence of events cannot say that of two clients without also ordering the calls of
+//           one after those of the other. So each ReadOptions::tie_scope orders only its k-th such
+//           client. Scopes may be as small as the check allows: one key if it checks each key
+//           alone, and one client if it does not compare times across clients.
 #ifndef STAMPEDE_HISTORIES_READ_TIES_H_
 #define STAMPEDE_HISTORIES_READ_TIES_H_
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
 #include <vector>
 
+#include "stampede/histories/history_reader.h"
 #include "stampede/histories/read/record.h"
 
 namespace stampede {
@@ -31,10 +33,12 @@ struct TimedEvent {
 inline constexpr std::string_view kTies = "times at which one operation ends and another begins";
 // There, no one order is the strictest.
 inline constexpr std::string_view kUnorderedTies = "times with two whole operations on one key";
-inline constexpr std::string_view kClientOrders = "clients whose order the file adds to";
+// The largest k that orders a client.
+inline constexpr std::string_view kClientOrders = "clients of one scope whose order the file adds";
+// Neither the calls nor the returns ascend in the file, so it was not written as they happened.
+inline constexpr std::string_view kBackwardTimes = "files whose times run backwards";
 
-void SortByTime(std::vector<TimedEvent>& events, std::optional<std::uint32_t> tie_order,
-                PassedOver& counts);
+void SortByTime(std::vector<TimedEvent>& events, const ReadOptions& options, PassedOver& counts);
 
 }  // namespace stampede
 

@@ -12,8 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/core/internal/number_text.h"
-#include "stampede/core/json.h"
-#include "stampede/replay/report/json_spans.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::report {
 namespace {
@@ -28,13 +27,6 @@ bool IsDigit(char letter) {
 bool IsLetterOrDigit(char letter) {
   return absl::ascii_isalnum(static_cast<unsigned char>(letter));
 }
-bool HasParts(std::string_view json) {
-  return json.size() > 2 && (json[0] == '{' || json[0] == '[');
-}
-std::string_view Unquoted(std::string_view json) {
-  return json.substr(1, json.size() - 2);
-}
-
 std::set<std::string> WordsWithDigits(const std::string& text) {
   std::set<std::string> words;
   for (const absl::string_view word :
@@ -42,17 +34,6 @@ std::set<std::string> WordsWithDigits(const std::string& text) {
     if (word.size() > 1 && std::ranges::any_of(word, IsDigit)) words.emplace(word);
   }
   return words;
-}
-
-// The parts of an object or list by key or index, in their order.
-std::vector<std::pair<std::string, std::string_view>> NamedParts(std::string_view json) {
-  std::vector<std::pair<std::string, std::string_view>> named;
-  for (const JsonSpan& part : PartsOfJson(json)) {
-    named.emplace_back(
-        json[0] == '[' ? std::to_string(named.size()) : std::string(Unquoted(part.key)),
-        part.value);
-  }
-  return named;
 }
 
 std::string PathTo(const std::string& parent, const std::string& name) {
@@ -199,29 +180,6 @@ std::vector<Change> ShortFieldsOf(std::string_view state) {
   return fields;
 }
 
-std::string PlainValue(std::string_view json) {
-  if (json == "null") return "none";
-  if (json.starts_with('"')) {
-    const std::string_view text = Unquoted(json);
-    const bool is_word = !text.empty() && !IsDigit(text[0]) && text != "none" && text != "true" &&
-                         text != "false" && std::ranges::all_of(text, [](char letter) {
-                           return IsLetterOrDigit(letter) || letter == '-' || letter == '_';
-                         });
-    return std::string(is_word ? text : json);
-  }
-  if (!HasParts(json)) return std::string(json);
-  std::vector<std::string> parts;
-  for (const auto& [name, value] : NamedParts(json))
-    parts.push_back((json[0] == '{' ? name + " " : "") + PlainValue(value));
-  return json[0] + absl::StrJoin(parts, ", ") + json.back();
-}
-
-std::string PlainJson(std::string_view json) {
-  if (!HasParts(json)) return std::string(json);
-  const auto parsed = ParseJson(json);
-  return parsed.ok() ? PlainValue(JsonLine(*parsed)) : std::string(json);
-}
-
 std::string ShowWholeChange(const Change& change) {
   const auto show = [](const std::string& json) {
     return json.empty() ? "absent" : PlainValue(json);
@@ -263,7 +221,8 @@ std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
     std::string item = has_room ? ShowWholeChange(*change) : ShowBriefChange(*change, tracked);
     const bool must = items.empty() || (rank == Rank::kTracked && items.size() < kMaxTracked);
     if (!must && !has_room && (used + item.size() > width || rank == Rank::kLong)) {
-      items.back() += absl::StrCat(" (+", ranked.size() - items.size(), ")");
+      const std::size_t more = ranked.size() - items.size();
+      items.push_back(absl::StrCat("+", more, more == 1 ? " field" : " fields"));
       break;
     }
     if (rank != Rank::kTracked) used += item.size() + 2;
@@ -276,7 +235,8 @@ std::string AbridgeFields(const std::string& fields, const TrackedValues& tracke
                           std::size_t width) {
   if (fields.size() <= width) return fields;
   const bool has_braces = fields.starts_with('{') && fields.ends_with('}');
-  std::vector<std::string> parts = SplitFields(has_braces ? Unquoted(fields) : fields);
+  std::vector<std::string> parts =
+      SplitFields(has_braces ? fields.substr(1, fields.size() - 2) : fields);
   std::size_t size = fields.size();
   std::vector<std::string*> longest_first;
   for (std::string& part : parts) longest_first.push_back(&part);

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "stampede/replay/internal/json_spans.h"
+
 namespace stampede::report {
 
 struct Change {
@@ -36,15 +38,10 @@ std::vector<Change> ChangesBetween(std::string_view before, std::string_view aft
 // The short values of a state, as changes from nothing.
 std::vector<Change> ShortFieldsOf(std::string_view state);
 
-// JSON as JsonLine() writes it, with few quotes: {view 1, status normal}.
-std::string PlainValue(std::string_view json);
-// The same for any JSON object or list. Other text is returned as it is.
-std::string PlainJson(std::string_view json);
-
 // "view 0 -> 1"
 std::string ShowWholeChange(const Change& change);
 // "view 1", "log.size 2 -> 0": the most telling first, in about `width` characters. The last item
-// counts those that do not fit, as in "view 1 (+2)".
+// counts those that do not fit, as in "+2 fields".
 std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
                                           const TrackedValues& tracked, std::size_t width);
 // The text of a message, "{view 1, entries [...]}", in about `width` characters. Its longest fields

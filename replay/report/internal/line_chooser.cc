@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/same_finding.h"
 
@@ -56,6 +57,7 @@ int WorthOfLine(NodeId node, LineKind kind, const std::string& text) {
     case LineKind::kAction: return 215;
     case LineKind::kStackFrame: return 205;
     case LineKind::kLostInCrash:
+    case LineKind::kStaleAnswer:
     case LineKind::kRace: return 200;
     case LineKind::kKeptInCrash: return 100;
     case LineKind::kStart: return 90;
@@ -69,6 +71,14 @@ int WorthOfLine(NodeId node, LineKind kind, const std::string& text) {
 // Only steps with a mark have something to tell.
 void LineChooser::OnStep(const StepView& step) {
   step_ = step.step;
+  for (const EffectView& effect : step.effects) {
+    if (effect.kind != EffectKind::kReturn && effect.kind != EffectKind::kGiveUp) continue;
+    if (const auto open = open_.extract(step.node)) operations_[open.mapped()].last = step_;
+  }
+  if (step.input == InputKind::kInvoke) {
+    open_[step.node] = operations_.size();
+    operations_.push_back({step.node, step_});
+  }
   if (step.marks.empty() &&
       std::ranges::count(step.effects, EffectKind::kWrite, &EffectView::kind) == 0)
     return;
@@ -90,6 +100,65 @@ void LineChooser::OnStep(const StepView& step) {
   }
 }
 
+std::optional<LineChooser::Lifetime> LineChooser::FailingOperation(
+    const Violation& violation, const std::vector<std::uint64_t>& named) const {
+  const auto latest_ending_in = [this](auto&& has_step) {
+    std::optional<Lifetime> found;
+    for (const Lifetime& one : operations_) {
+      if (has_step(one.last) && (!found.has_value() || one.last > found->last)) found = one;
+    }
+    return found;
+  };
+  if (auto own = latest_ending_in([&](std::uint64_t step) { return step == violation.step; }))
+    return own;
+  // Of the operations that get no response, the oldest.
+  for (const auto& one : operations_) {
+    const bool is_open = one.last == UINT64_MAX;
+    if (is_open && violation.invariant == kProgressName) return one;
+  }
+  // A final read is no operation, but its client says when it asks.
+  const bool is_answer = violation.node.is_client() && !open_.contains(violation.node);
+  for (auto line = lines_.rbegin(); is_answer && line != lines_.rend(); ++line) {
+    if (line->node == violation.node && line->kind == LineKind::kRoutine &&
+        line->step < violation.step)
+      return Lifetime{violation.node, line->step, violation.step};
+  }
+  // A check may find a wrong response only later.
+  return latest_ending_in([&](std::uint64_t step) { return std::ranges::count(named, step) > 0; });
+}
+
+// A server's "election won" may be routine elsewhere, and the cause just before a stale read. So
+// during the failing operation only adjacent repeats are folded. Returns false, and pins only the
+// request, if that leaves too many lines.
+bool LineChooser::PinLifetime(const Lifetime& lifetime, std::vector<ToldLine>& lines) {
+  constexpr std::size_t kMaxRuns = 30;
+  std::vector<std::vector<ToldLine*>> runs;  // of lines that differ only in their data
+  std::map<NodeId, std::pair<std::string, std::size_t>> latest;  // by node: a shape, and its run
+  bool has_request = false;
+  for (ToldLine& line : lines) {
+    if (line.step < lifetime.first || line.step > lifetime.last || !line.node.has_value()) continue;
+    const bool is_own = line.node == lifetime.client && line.kind != LineKind::kStart;
+    if (is_own && !std::exchange(has_request, true)) line.is_pinned = true;
+    if ((line.node->is_client() && !is_own) || line.kind == LineKind::kStall) continue;
+    const std::string shape = stampede::internal::WithoutData(line.text);
+    auto& [before, run] = latest[*line.node];
+    if (std::exchange(before, shape) != shape || runs.empty()) {
+      run = runs.size();
+      runs.emplace_back();
+    }
+    runs[run].push_back(&line);
+  }
+  if (runs.size() > kMaxRuns) return false;
+  for (const std::vector<ToldLine*>& run : runs) {
+    // The last may be the one that matters, as `won=1` after `won=0`.
+    const std::size_t folded = run.size() < 4 ? 0 : run.size() - 2;
+    for (ToldLine* line : run)
+      line->is_pinned = folded == 0 || line == run.front() || line == run.back();
+    if (folded > 0) run[0]->text += " (and " + std::to_string(folded) + " more like it)";
+  }
+  return true;
+}
+
 std::vector<ToldLine> LineChooser::Ranked(const std::optional<Violation>& violation,
                                           const NodeSlots& nodes) const {
   const NamedInText named =
@@ -106,12 +175,22 @@ std::vector<ToldLine> LineChooser::Ranked(const std::optional<Violation>& violat
   const auto first = static_cast<std::size_t>(begins == lines_.end() ? 0 : begins - lines_.begin());
 
   std::vector<ToldLine> lines = lines_;
+  const Lifetime lifetime =
+      (violation.has_value() ? FailingOperation(*violation, named.steps) : std::nullopt)
+          .value_or(Lifetime{{}, UINT64_MAX});
+  const bool has_lifetime = PinLifetime(lifetime, lines);
+  bool is_in_lifetime = false;
   std::map<std::string, int> times_seen;                                       // on any node
   std::map<std::pair<NodeId, std::string>, std::vector<std::size_t>> repeats;  // since `first`
   std::map<std::string, int> times_said;  // by a client, with the same data
   for (std::size_t i = 0; i < lines.size(); ++i) {
     ToldLine& line = lines[i];
     if (!line.node.has_value()) continue;
+    if (line.step >= lifetime.first && !std::exchange(is_in_lifetime, true)) times_seen.clear();
+    if (has_lifetime && is_in_lifetime && line.step <= lifetime.last && !line.node->is_client()) {
+      if (!line.is_pinned) line.worth = 0;
+      continue;
+    }
     const std::string shape = stampede::internal::WithoutData(line.text);
     const int seen = times_seen[line.node->is_client()
                                     ? shape
@@ -130,7 +209,7 @@ std::vector<ToldLine> LineChooser::Ranked(const std::optional<Violation>& violat
     line.worth += i < first ? -120 : static_cast<int>(10 * i / lines.size());
     if (line.kind != LineKind::kStackFrame) line.worth -= std::min(30 * seen, 120);
     if (std::ranges::count(named.nodes, *line.node) > 0) line.worth += is_named ? 30 : 10;
-    if (i >= first) repeats[{*line.node, shape}].push_back(i);
+    if (i >= first) repeats[{*line.node, shape + (is_in_lifetime ? "+" : "")}].push_back(i);
   }
   for (const auto& [what, places] : repeats) {
     if (places.size() < 3 || lines[places[0]].kind == LineKind::kStackFrame) continue;

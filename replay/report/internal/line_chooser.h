@@ -26,6 +26,7 @@ struct ToldLine {
   std::string text;
   int worth = 0;  // the lines of most worth are shown
   LineKind kind = LineKind::kOther;
+  bool is_pinned = false;  // it is shown whatever its worth
 };
 
 class LineChooser {
@@ -41,6 +42,19 @@ class LineChooser {
   std::map<NodeId, std::string> Hosts() const;
 
  private:
+  // The steps in which a client's operation begins and ends.
+  struct Lifetime {
+    NodeId client;
+    std::uint64_t first = 0;
+    std::uint64_t last = UINT64_MAX;
+  };
+
+  std::optional<Lifetime> FailingOperation(const Violation& violation,
+                                           const std::vector<std::uint64_t>& named) const;
+  static bool PinLifetime(const Lifetime& lifetime, std::vector<ToldLine>& lines);
+
+  std::vector<Lifetime> operations_;
+  std::map<NodeId, std::size_t> open_;  // by client: the index of its operation
   std::vector<ToldLine> lines_;
   std::map<NodeId, ToldLine> latest_write_;
   std::uint64_t step_ = 0;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "stampede/replay/internal/run_tracker.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/internal/change_text.h"
 #include "stampede/replay/report/internal/timeline.h"
@@ -17,6 +18,31 @@ namespace stampede::report {
 
 inline constexpr char kWriteOutput[] = "write";
 inline constexpr char kSyncOutput[] = "sync";
+
+struct RunEvent;
+
+// A write, a sync or a message.
+struct Output {
+  std::string type;  // "write", "sync", "Prepare", "Prepare at once"
+  std::optional<NodeId> to = {};
+  std::size_t effect = SIZE_MAX;       // of its step
+  std::optional<MessageEnd> end = {};  // none: it has not left its node
+  std::uint64_t received = 0;          // a step
+  bool is_copy = false;                // a lost duplicate, which no effect has sent
+  bool has_copy_arrived = false;
+  bool dies_with_sender = false;  // it waited for a sync when its node crashed
+
+  // Of a call or its reply: see timeline_calls.h.
+  std::string call = {};
+  std::string key = {};
+  std::string outcome = {};
+  const RunEvent* reply = nullptr;  // the step that gets it
+
+  bool is_lost() const {
+    return end.has_value() && *end != MessageEnd::kReceived && !is_in_flight();
+  }
+  bool is_in_flight() const { return end == MessageEnd::kUnderWay || end == MessageEnd::kHeld; }
+};
 
 struct RunEvent {
   RowKind kind = RowKind::kStep;
@@ -34,6 +60,8 @@ struct RunEvent {
   bool is_pinned = false;     // it is shown even if it repeats
   bool may_yield = false;     // unless the timeline is too long
 
+  std::uint64_t beginning = 0;  // of faults: see FaultPeriod
+
   // Of a step.
   InputKind input{};
   std::uint64_t cause = 0;  // the step that sent its message or asked for its sync
@@ -41,9 +69,8 @@ struct RunEvent {
   std::string from = {};
   std::string timing = {};       // what a fault did to the input: "early", "late, from step 3"
   std::string timing_type = {};  // its first word
-  std::vector<std::string> outputs = {};        // "write", "sync", "Prepare"
-  std::vector<std::string> whole_outputs = {};  // "Prepare to r1 r2"
-  std::vector<std::string> results = {};        // "get k1 returns 3"
+  std::vector<Output> outputs = {};
+  std::vector<std::string> results = {};  // "get k1 returns 3"
   std::vector<std::string> marks = {};
   std::vector<std::string> log = {};
   std::vector<Change> writes = {};

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/report/json_spans.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::report {
 namespace {

@@ -12,6 +12,13 @@ namespace stampede::report {
 // Fills in the event's `call`, `key` and `call_fields` from the JSON of its message.
 void ReadCall(std::string_view message, RunEvent& event);
 
+// Fills in the `call` and `key` of a request, or the `call` and `outcome` of a reply.
+void ReadCall(std::string_view message, Output& output);
+
+// Gives each request its `outcome` and `reply`, and each CallTimer the request that it is for.
+// REQUIRES: the run has ended.
+void DescribeCalls(RunEvents& run);
+
 // Whether the field only keeps track of a node's calls, which have rows of their own.
 bool IsOfCalls(const Change& change);
 

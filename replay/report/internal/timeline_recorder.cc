@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
-#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -13,10 +13,10 @@
 #include "stampede/core/run_position.h"
 #include "stampede/invariants/internal/response_text.h"
 #include "stampede/replay/driver/step_text.h"
+#include "stampede/replay/internal/json_spans.h"
 #include "stampede/replay/report/internal/state_differences.h"
 #include "stampede/replay/report/internal/timeline_calls.h"
 #include "stampede/replay/report/internal/timeline_rule.h"
-#include "stampede/replay/report/json_spans.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/sim/check_marks.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -37,11 +37,16 @@ std::string OperationOf(const StepView& view) {
   return is_bare ? "operation " + text : std::string(stampede::internal::WithoutQuotes(text));
 }
 
+// A message is an object with one key, the name of its type.
+std::string_view FieldsOf(std::string_view message) {
+  return message.starts_with("{\"") ? PartsOfJson(message)[0].value : "";
+}
+
 // The fields of the message that a trace's line receives.
 std::string_view MessageOf(std::string_view json) {
   for (const char* key : {"input", "event", "Receive", "message"})
     json = json.starts_with('{') ? PartOfJson(PartsOfJson(json), key) : "";
-  return json.starts_with("{\"") ? PartsOfJson(json)[0].value : "";
+  return FieldsOf(json);
 }
 
 bool HasEffect(const StepView& view, EffectKind kind) {
@@ -98,35 +103,21 @@ std::vector<Change> WritesOf(const StepView& view, const std::string& disk,
 }  // namespace
 
 void TimelineRecorder::OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) {
-  words_ = protocol.vocabulary();
+  RunTracker::OnBegin(protocol, spec);
   for (const std::string_view mark : protocol.marks()) marks_.emplace_back(mark);
-  usual_latency_ = spec.settings.network.latency_max;
+  has_calls_ = std::ranges::count(words().timers, CallTimer::kTypeName) > 0;
   all_.nodes = {spec.replicas, spec.clients};
-  all_.layout = spec.layout(words_);
-  const auto add = [this](StoryWriter::Event told) {
-    const bool heals = told.kind == LineKind::kHealing || told.kind == LineKind::kHealingWithFaults;
-    if (told.kind == LineKind::kHealing && all_.links.empty()) return;  // there was no fault
-    const bool is_note = heals || told.kind == LineKind::kOther;
-    RunEvent& event = AddBetween(is_note ? RowKind::kNote : RowKind::kFault, std::move(told.text));
-    event.at = told.at.value_or(event.at);
-    event.node = told.node;
-    event.is_pinned = true;
-    if (told.kind != LineKind::kCrash || !told.node.has_value()) return;
-    event.is_crash = true;
-    all_.has_crashes |= !told.node->is_client();
-    PinWrites(*told.node);
-  };
-  story_.emplace(words_, add, spec.settings.window);
+  all_.layout = spec.layout(words());
 }
 
 // --- Between steps -------------------------------------------------------------------------------
 
 bool TimelineRecorder::IsInGap(std::uint64_t step) const {
-  return step > kStepsAtEachEnd && step + kStepsAtEachEnd <= steps_ && !StepsAreOpaque(words_);
+  return step > kStepsAtEachEnd && step + kStepsAtEachEnd <= steps_ && !StepsAreOpaque(words());
 }
 
 RunEvent& TimelineRecorder::AddBetween(RowKind kind, std::string text) {
-  all_.events.push_back({kind, all_.links.size(), run_ == nullptr ? Time() : run_->now()});
+  all_.events.push_back({kind, all_.links.size(), now()});
   RunEvent& event = all_.events.back();
   event.text = std::move(text);
   event.faults = kind == RowKind::kFault ? 1 : 0;
@@ -140,85 +131,74 @@ void TimelineRecorder::CountInGap(std::uint64_t steps, std::uint64_t faults) {
   gap.faults += faults;
 }
 
-void TimelineRecorder::OnSent(const MessageName& name, const MessageFault& fault, Time) {
-  const Sent sent = {causes_.OnSent(name), run_ == nullptr ? Time() : run_->now(),
-                     fault.hold || fault.delay > Duration()};
-  in_flight_[name.Packed()] = sent;
-  MessageName copy = name;
-  copy.copy = 1;
-  if (fault.duplicate) in_flight_[copy.Packed()] = sent;
-}
-
-void TimelineRecorder::OnLost(const MessageName& name, Loss why) {
-  in_flight_.erase(name.Packed());
-  if (IsInGap(all_.links.size())) return CountInGap(0, 1);
-  const bool is_opaque = StepsAreOpaque(words_);
-  const std::string type =
-      absl::StrCat(std::string(is_opaque ? "packet" : words_.messages[name.type]), " lost (",
-                   std::string(EnumName(why)), ")");
-  // The losses of a broadcast share a row. The packets of binaries tell nothing but their number.
-  const std::optional<MessageName> before = std::exchange(latest_loss_, name);
-  if (RunEvent* last = all_.events.empty() ? nullptr : &all_.events.back();
-      last != nullptr && last->kind == RowKind::kFault && last->type == type &&
-      before.has_value() && before->from == name.from && !is_opaque) {
-    last->text += " " + name.to.ToString();
-    ++last->faults;
-    return;
+void TimelineRecorder::AddIncident(const Incident& incident) {
+  using Kind = Incident::Kind;
+  RowKind kind = RowKind::kFault;
+  switch (incident.kind) {
+    case Kind::kHeal:
+    case Kind::kHealWithFaults: all_.healed_after = steps(); [[fallthrough]];
+    case Kind::kPostRecovery: kind = RowKind::kNote; break;
+    case Kind::kClockJump:
+      if (IsInGap(steps())) return CountInGap(0, 1);
+      break;
+    case Kind::kCrash:
+    case Kind::kFaultsBegin:
+    case Kind::kUpgrade: break;
+    default: return;  // another row shows it
   }
-  const std::string link = name.from.ToString() + "->" + name.to.ToString();
-  AddBetween(RowKind::kFault, is_opaque ? type : type + ": " + link).type = type;
+  RunEvent& event = AddBetween(kind, incident.text);
+  event.at = incident.at;
+  event.node = incident.node;
+  event.is_pinned = incident.kind != Kind::kClockJump;
+  if (incident.kind == Kind::kClockJump) event.type = kJumpType;
+  if (incident.kind == Kind::kFaultsBegin) event.beginning = beginnings();
+  if (incident.kind != Kind::kCrash || !incident.node.has_value()) return;
+  event.is_crash = true;
+  all_.has_crashes |= !incident.node->is_client();
+  PinWrites(*incident.node);
 }
 
-void TimelineRecorder::OnWindow(std::uint64_t window, const FaultState& faults) {
-  story_->OnWindow(window, faults);
+void TimelineRecorder::AddPeriod(const FaultPeriod& period) {
+  periods_[period.beginning].push_back(period);
 }
 
-void TimelineRecorder::OnCrash(const CrashPoint& crash) {
-  story_->OnCrash(crash);
+Output* TimelineRecorder::OutputOf(const Message& message) {
+  RunEvent* sender = FindStep(all_, message.sent_in);
+  if (sender == nullptr) return nullptr;
+  const auto output = std::ranges::find(sender->outputs, message.effect, &Output::effect);
+  return message.effect == SIZE_MAX || output == sender->outputs.end() ? nullptr : &*output;
 }
 
-void TimelineRecorder::OnHeal(const FaultState& lasting) {
-  all_.healed_after = all_.links.size();
-  story_->OnHeal(lasting);
-}
-
-void TimelineRecorder::OnCommand(const stampede::Command& command, Time now) {
-  if (const auto* drop = std::get_if<DropMessage>(&command))
-    return OnLost(drop->message, Loss::kDropped);
-  if (const auto* fire = std::get_if<FireTimer>(&command); fire != nullptr && run_ != nullptr) {
-    bool is_due = words_.IsCommand(fire->timer);
-    run_->ForEachTimer([&](NodeId node, std::uint64_t name, Time due) {
-      is_due |= node == fire->node && TimerOfName(name) == fire->timer && due <= now;
-    });
-    nodes_[fire->node].is_fired_early = !is_due;
+void TimelineRecorder::AddMessage(const Message& message) {
+  RunEvent* sender = FindStep(all_, message.sent_in);
+  Output* output = OutputOf(message);
+  if (output != nullptr && message.name.copy != 0) {
+    std::exchange(output, nullptr)->has_copy_arrived = message.end == MessageEnd::kReceived;
+  } else if (output != nullptr) {
+    output->end = message.end;
+    output->received = message.received;
   }
-  const auto* change = std::get_if<ChangeFaults>(&command);
-  if (change == nullptr || StepsAreOpaque(words_)) return story_->OnCommand(command, now);
-  ChangeFaults rest = *change;
-  AddJumps(rest.faults, now);
-  story_->OnCommand(rest, now);
-}
-
-// Takes the clock jumps out of `faults`. A random walk makes them to fire a timer early, and then
-// that timer's row takes the place of theirs.
-void TimelineRecorder::AddJumps(FaultState& faults, Time now) {
-  std::vector<std::string> jumps;
-  for (std::size_t slot = 0; slot < faults.nodes(); ++slot) {
-    const Duration jump = faults.node(slot).clock_jump;
-    if (jump == Duration()) continue;
-    nodes_[faults.slots().IdOf(slot)].jumped_at = now;
-    jumps.push_back(faults.slots().IdOf(slot).ToString() + " +" + ShowDuration(jump));
+  if (!message.lost()) return;
+  if (StepsAreOpaque(words())) {  // the packets of binaries tell nothing but their number
+    const std::string type = absl::StrCat("packet lost (", std::string(ReasonOf(message.end)), ")");
+    AddBetween(RowKind::kFault, type).type = type;
+  } else if (sender == nullptr) {
+    ++std::ranges::find(all_.events.rbegin(), all_.events.rend(), RowKind::kGap, &RunEvent::kind)
+          ->faults;
+  } else {
+    ++sender->faults;
+    if (output != nullptr) return;
+    sender->outputs.push_back({.type = std::string(words().messages[message.name.type]),
+                               .to = message.name.to,
+                               .end = message.end,
+                               .is_copy = message.name.copy != 0});
   }
-  faults.ClearJumps();
-  if (jumps.empty()) return;
-  if (IsInGap(all_.links.size())) return CountInGap(0, 1);
-  AddBetween(RowKind::kFault, "clock jump: " + absl::StrJoin(jumps, ", ")).type = kJumpType;
 }
 
 // The step that lacks a sync may be far from the violation. What never reaches a disk is as guilty
 // as what a crash takes from it, so the last write counts too.
 void TimelineRecorder::PinWrites(NodeId node) {
-  const std::vector<std::uint64_t> steps = unsynced_.StepsOf(node);
+  const std::vector<std::uint64_t> steps = unsynced().StepsOf(node);
   const std::uint64_t latest = std::exchange(nodes_[node].latest_write, 0);
   RunEvent* event = FindStep(all_, steps.empty() ? latest : steps.front());
   if (event != nullptr && (!event->is_routine || !steps.empty()))
@@ -227,29 +207,20 @@ void TimelineRecorder::PinWrites(NodeId node) {
 
 // --- Steps ---------------------------------------------------------------------------------------
 
-void TimelineRecorder::OnStep(const StepView& view) {
-  if (all_.links.empty()) all_.hides_state = HidesState(*run_);
-  const std::uint64_t sync_cause = causes_.OnStep(view);
-  unsynced_.OnStep(view);
-  if (StepsAreOpaque(words_)) {
-    chooser_.OnStep(view);
-    in_flight_.erase(view.cause.packed_name);
-    all_.links.push_back({0, view.node});
-  } else {
-    AddStep(view, sync_cause);
-  }
-  story_->OnStep(view);
-}
-
-void TimelineRecorder::AddStep(const StepView& view, std::uint64_t sync_cause) {
+void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
+  if (all_.links.empty()) all_.hides_state = HidesState(*run());
+  // A step that ignores its input may be the guilty one, so each step of a node causes its next.
+  all_.links.push_back({StepsAreOpaque(words()) ? 0 : arrival.cause, view.node});
+  if (StepsAreOpaque(words())) return chooser_.OnStep(view);
+  if (arrival.includes_jump && all_.events.back().type == kJumpType) all_.events.pop_back();
   Node& node = nodes_[view.node];
   RunEvent event{RowKind::kStep, view.step, view.at, view.node};
   event.steps = 1;
+  event.faults = arrival.timing.empty() ? 0 : 1;
   event.input = view.input;
-  event.cause = sync_cause;
-  SetTiming(view, event);
-  // A step that ignores its input may be the guilty one, so each step of a node causes its next.
-  all_.links.push_back({event.cause, view.node});
+  event.cause = arrival.cause;
+  event.timing = arrival.timing;
+  event.timing_type = arrival.timing_type;
   if (view.input == InputKind::kInvoke) node.operations.push_back(OperationOf(view));
   const bool is_first = !std::exchange(node.has_booted, true);
   if (view.input == InputKind::kBoot || IsInGap(view.step)) node.written.clear();
@@ -266,84 +237,49 @@ void TimelineRecorder::AddStep(const StepView& view, std::uint64_t sync_cause) {
   all_.events.push_back(std::move(event));
 }
 
+std::string TimelineRecorder::TypeOfInput(const StepView& view) const {
+  if (view.input == InputKind::kInvoke) return "operation";
+  if (view.input == InputKind::kReceive)
+    return std::string(words().messages[MessageName::Unpack(view.cause.packed_name).type]);
+  if (view.input != InputKind::kExpire)
+    return view.input == InputKind::kBoot ? "boot" : "sync done";
+  const std::string timer(words().timers[view.timer]);
+  if (words().IsAction(view.timer)) return "action " + timer;
+  return timer.ends_with("timer") || timer == CallTimer::kTypeName ? timer : timer + " timer";
+}
+
 void TimelineRecorder::SetInput(const StepView& view, RunEvent& event) {
+  event.type = TypeOfInput(view);
   if (view.input == InputKind::kInvoke) {
     event.kind = RowKind::kOperation;
-    event.type = "operation";
     event.text = nodes_[view.node].operations.back();
     return;
   }
   event.fields = PlainJson(TextOf(view).Input(view));
-  if (view.input == InputKind::kReceive) {
-    const MessageName name = MessageName::Unpack(view.cause.packed_name);
-    event.type = words_.messages[name.type];
-    event.from = name.from.ToString();
-    if (event.fields.find(CallId::kTypeName) != std::string::npos)
-      ReadCall(MessageOf(view.TraceLine()), event);
-  } else if (view.input == InputKind::kExpire) {
-    event.type = words_.timers[view.timer];
-    if (!event.type.ends_with("timer")) event.type += " timer";
-  } else {
-    event.type = view.input == InputKind::kBoot ? "boot" : "sync done";
-  }
-}
-
-void TimelineRecorder::SetTiming(const StepView& view, RunEvent& event) {
-  Node& node = nodes_[view.node];
-  std::string details;
-  if (view.input == InputKind::kReceive) {
-    const MessageName name = MessageName::Unpack(view.cause.packed_name);
-    const auto found = in_flight_.extract(view.cause.packed_name);
-    const Sent sent = found ? found.mapped() : Sent{view.cause.step, view.at};
-    event.cause = sent.step;
-    std::uint64_t& newest = node.newest[name.from];
-    const Duration under_way = view.at - sent.at;
-    if (name.copy != 0) {
-      event.timing_type = "duplicate";
-    } else if (sent.is_delayed && under_way > usual_latency_ * 2 + Milliseconds(1)) {
-      event.timing_type = "delayed";
-      details = " " + ShowDuration(under_way);
-    } else if (sent.step < newest) {
-      event.timing_type = "late";
-    }
-    absl::StrAppend(&details, " (sent in step ", sent.step, ")");
-    newest = std::max(newest, sent.step);
-  }
-  // One jump may fire several timers at once.
-  const bool has_jumped = node.jumped_at == view.at;
-  if (view.input == InputKind::kExpire &&
-      (std::exchange(node.is_fired_early, false) || has_jumped)) {
-    event.timing_type = "early";
-    const RunEvent* last = all_.events.empty() ? nullptr : &all_.events.back();
-    if (has_jumped && last != nullptr && last->type == kJumpType && last->at == view.at) {
-      details = " (" + last->text + ")";
-      all_.events.pop_back();
-    }
-  }
-  if (event.timing_type.empty()) return;
-  event.timing = event.timing_type + details;
-  event.faults = 1;
+  if (view.input != InputKind::kReceive) return;
+  event.from = MessageName::Unpack(view.cause.packed_name).from.ToString();
+  if (event.fields.find(CallId::kTypeName) != std::string::npos)
+    ReadCall(MessageOf(view.TraceLine()), event);
 }
 
 void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   Node& node = nodes_[view.node];
-  const auto add = [&event](const std::string& output, const std::string& to) {
-    const bool is_new = event.outputs.empty() || event.outputs.back() != output;
-    if (is_new) event.outputs.push_back(output);
-    if (is_new) event.whole_outputs.push_back(output + (to.empty() ? "" : " to"));
-    if (!to.empty()) event.whole_outputs.back() += " " + to;
-  };
+  const std::string json =
+      has_calls_ && HasEffect(view, EffectKind::kSend) ? view.TraceLine() : R"({"effects":[]})";
+  const std::vector<JsonSpan> effects = PartsOfJson(PartOfJson(PartsOfJson(json), "effects"));
   const bool has_files = view.text->has_files();
   const bool logs_disk = has_files && !view.text->log().empty();  // with paths and offsets
   bool syncs = false;
   for (std::size_t i = 0; i < view.effects.size(); ++i) {
     const EffectView& effect = view.effects[i];
     syncs |= effect.kind == EffectKind::kSync;
-    if (effect.kind == EffectKind::kWrite && !logs_disk) add(kWriteOutput, "");
-    if (effect.kind == EffectKind::kSync && !logs_disk) add(kSyncOutput, "");
+    if (effect.kind == EffectKind::kWrite && !logs_disk) event.outputs.push_back({kWriteOutput});
+    if (effect.kind == EffectKind::kSync && !logs_disk) event.outputs.push_back({kSyncOutput});
     if (effect.kind == EffectKind::kSend) {
-      add(std::string(words_.messages[effect.type]) + (effect.at_once && syncs ? " at once" : ""),
-          effect.to.ToString());
+      const std::string type(words().messages[effect.type]);
+      event.outputs.push_back({type + (effect.at_once && syncs ? " at once" : ""), effect.to, i});
+      if (i < effects.size())
+        ReadCall(FieldsOf(PartOfJson(PartsOfJson(effects[i].value), "send")), event.outputs.back());
     }
     if (effect.kind != EffectKind::kReturn && effect.kind != EffectKind::kGiveUp) continue;
     const std::uint64_t number = effect.operation.value();
@@ -356,7 +292,7 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   }
   if (HasEffect(view, EffectKind::kWrite)) node.latest_write = view.step;
   if (HasEffect(view, EffectKind::kWrite) && !has_files)
-    event.writes = WritesOf(view, run_->DiskOf(view.node), node.written);
+    event.writes = WritesOf(view, run()->DiskOf(view.node), node.written);
   for (const std::uint8_t mark : view.marks) {
     if (!stampede::internal::IsMarkOfCheck(marks_[mark])) event.marks.push_back(marks_[mark]);
   }
@@ -375,7 +311,7 @@ void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
   std::erase_if(event.changes, IsOfCalls);
   if (all_.hides_state) std::erase_if(event.changes, IsEndOfExecution);
   event.state = node.fields;
-  event.leads = !view.node.is_client() && run_->summaries()[view.node.index()].leading;
+  event.leads = !view.node.is_client() && run()->summaries()[view.node.index()].leading;
   if (std::exchange(node.leads, event.leads) != event.leads)
     event.new_role = event.leads ? "leader" : "not leader";
 
@@ -398,7 +334,7 @@ void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
     cause->state = event.state;
     cause->leads = event.leads;
     cause->is_routine &= cause->input == InputKind::kBoot;
-    if (!causes_.IsSyncing(view.node) && node.latest_handler > cause->step)
+    if (!IsSyncing(view.node) && node.latest_handler > cause->step)
       cause->doubt = absl::StrCat("(here, or up to step ", node.latest_handler, ")");
   }
   if (all_.hides_state && view.input == InputKind::kBoot && node.unreported != 0 &&
@@ -406,17 +342,56 @@ void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
     event.doubt = absl::StrCat("(since before step ", node.unreported,
                                ", whose changes were never reported)");
   }
-  if (!causes_.IsSyncing(view.node) || view.input == InputKind::kBoot) node.unreported = 0;
-  if (causes_.IsSyncing(view.node) && node.unreported == 0) node.unreported = view.step;
+  if (!IsSyncing(view.node) || view.input == InputKind::kBoot) node.unreported = 0;
+  if (IsSyncing(view.node) && node.unreported == 0) node.unreported = view.step;
   if (cause == nullptr) node.latest_handler = view.step;
   // What the end of a sync changes in a pure node is mostly its note of what is durable.
   const ReplicaSummary summary =
-      view.node.is_client() ? ReplicaSummary() : run_->summaries()[view.node.index()];
+      view.node.is_client() ? ReplicaSummary() : run()->summaries()[view.node.index()];
   const bool keeps_summary = std::exchange(node.summary, summary) == summary;
   event.is_routine = only_syncs && (cause != nullptr || (keeps_summary && event.writes.empty()));
 }
 
 // --- The end -------------------------------------------------------------------------------------
+
+// What waits for a sync when its node crashes is never sent.
+void TimelineRecorder::MarkUnsent() {
+  std::set<NodeId> crashing;
+  for (auto event = all_.events.rbegin(); event != all_.events.rend(); ++event) {
+    const NodeId node = event->node.value_or(NodeId());
+    if (event->is_crash) crashing.insert(node);
+    for (Output& output : event->outputs)
+      output.dies_with_sender = output.to.has_value() && !output.end && crashing.contains(node);
+  }
+}
+
+// Faults that begin together get a row for each time at which some of them end.
+void TimelineRecorder::AddDurations() {
+  std::vector<RunEvent> events;
+  for (RunEvent& event : all_.events) {
+    if (event.beginning == 0) {
+      events.push_back(std::move(event));
+      continue;
+    }
+    const std::vector<FaultPeriod>& periods = periods_[event.beginning];
+    for (auto next = periods.begin(); next != periods.end();) {
+      const FaultPeriod& first = *next;
+      std::vector<TimedFault> faults;
+      for (; next != periods.end() && next->end == first.end && next->last_step == first.last_step;
+           ++next)
+        faults.push_back(next->fault);
+      std::string& text = events.emplace_back(event).text = ShowFaults(faults, all_.nodes);
+      if (!first.end.has_value()) {
+        text += ", until the run ends";
+        continue;
+      }
+      text += ", for " + ShowDuration(*first.end - first.start);
+      if (!StepsAreOpaque(words()) && first.last_step > event.step)
+        absl::StrAppend(&text, " (through step ", first.last_step, ")");
+    }
+  }
+  all_.events = std::move(events);
+}
 
 void TimelineRecorder::AddLines() {
   std::vector<RunEvent> lines;
@@ -424,6 +399,7 @@ void TimelineRecorder::AddLines() {
     lines.push_back({RowKind::kOutput, line.step, line.at, line.node});
     lines.back().text = std::move(line.text);
     lines.back().worth = line.worth;
+    lines.back().is_pinned = line.is_pinned;
   }
   // A fault comes after the lines of the step before it.
   const auto count = std::ssize(lines);
@@ -435,46 +411,27 @@ void TimelineRecorder::AddLines() {
 
 void TimelineRecorder::AddNotes() {
   Timeline& timeline = told_.timeline;
-  std::map<std::pair<NodeId, NodeId>, std::vector<std::string>> held;
-  std::vector<std::pair<std::uint64_t, MessageName>> in_order;
-  run_->ForEachInFlight([&](const MessageName& name, bool is_held, std::uint64_t) {
-    const std::uint64_t step = in_flight_[name.Packed()].step;
-    if (is_held && step < all_.links.size()) in_order.emplace_back(step, name);
-  });
-  std::ranges::sort(in_order, {},
-                    [](const auto& one) { return std::pair(one.first, one.second.Packed()); });
-  for (const auto& [step, name] : in_order) {
-    std::vector<std::string>& types = held[{name.from, name.to}];
-    if (std::ranges::count(types, words_.messages[name.type]) == 0)
-      types.emplace_back(words_.messages[name.type]);
-  }
-  std::vector<std::string> links;
-  for (const auto& [link, types] : held) {
-    links.push_back(absl::StrCat(link.first.ToString(), "->", link.second.ToString(), " ",
-                                 absl::StrJoin(types, " ")));
-  }
-  constexpr std::size_t kMaxLinks = 6;
-  if (!links.empty()) {
-    timeline.notes.push_back(all_.layout.WithNames(
-        "Never delivered: " + stampede::internal::ListOf(links, ", ", kMaxLinks) + "."));
-  }
   if (!all_.violation.has_value()) return;
   const std::vector<NodeId> named =
       NamedIn(*all_.violation, all_.links.size(), all_.nodes, all_.layout).nodes;
   for (const NodeId node : named) {
-    const std::string waiting = run_->IsUp(node) ? unsynced_.Show(node) : "";
-    if (waiting.empty() || unsynced_.StepsOf(node).front() == all_.violation->step) continue;
+    const std::string waiting = run()->IsUp(node) ? unsynced().Show(node) : "";
+    if (waiting.empty() || unsynced().StepsOf(node).front() == all_.violation->step) continue;
     PinWrites(node);
     timeline.notes.push_back(all_.layout.NameOf(node) + " has not synced " + waiting + ".");
   }
-  timeline.differences = ShowDifferences(*all_.violation, named, *run_, all_.hides_state);
+  timeline.differences = ShowDifferences(*all_.violation, named, *run(), all_.hides_state);
 }
 
 void TimelineRecorder::OnEnd(const RunOutcome& outcome) {
+  RunTracker::OnEnd(outcome);
   all_.violation = outcome.violation;
-  if (StepsAreOpaque(words_)) {
+  AddDurations();
+  if (StepsAreOpaque(words())) {
     AddLines();
-  } else if (run_ != nullptr) {
+  } else if (run() != nullptr) {
+    MarkUnsent();
+    DescribeCalls(all_);
     AddNotes();
   }
   for (RunEvent& event : all_.events) {
@@ -490,7 +447,6 @@ void TimelineRecorder::OnEnd(const RunOutcome& outcome) {
   told_.timeline.has_loop = std::ranges::any_of(all_.events, &RunEvent::is_in_loop);
   if (all_.layout.is_declared() && outcome.violation.has_value())
     told_.node_name = all_.layout.NameOf(outcome.violation->node);
-  run_ = nullptr;
 }
 
 ToldRun TellRun(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make,
@@ -501,7 +457,8 @@ ToldRun TellRun(const RunOutcome& outcome, const std::function<void(const RunOut
   RunOutputs outputs;
   outputs.observer = &recorder;
   make(outputs);
-  return recorder.steps() == outcome.steps ? recorder.Take() : ToldRun();  // it did not repeat
+  return recorder.steps() == outcome.steps ? recorder.TakeTimeline()
+                                           : ToldRun();  // it did not repeat
 }
 
 }  // namespace stampede::report

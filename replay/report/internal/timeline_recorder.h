@@ -9,15 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "stampede/replay/internal/unsynced_writes.h"
+#include "stampede/replay/internal/run_tracker.h"
 #include "stampede/replay/report/internal/line_chooser.h"
 #include "stampede/replay/report/internal/run_events.h"
-#include "stampede/replay/report/internal/step_causes.h"
-#include "stampede/replay/story_writer.h"
 
 namespace stampede::report {
 
-class TimelineRecorder final : public WholeRunObserver {
+class TimelineRecorder : public RunTracker {
  public:
   // Each step costs a pass over its node's state. So of a longer run, only this many steps at each
   // end get a row.
@@ -27,21 +25,24 @@ class TimelineRecorder final : public WholeRunObserver {
   explicit TimelineRecorder(std::uint64_t steps) : steps_(steps) {}
 
   // REQUIRES: the run has ended.
-  ToldRun Take() { return std::move(told_); }
+  ToldRun TakeTimeline() { return std::move(told_); }
   std::uint64_t steps() const { return all_.links.size(); }  // so far
-  const LineChooser& lines() const { return chooser_; }
 
   void OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) override;
-  void OnRun(const AnyRun& run) override { run_ = &run; }
   void OnEnd(const RunOutcome& outcome) override;
 
-  void OnStep(const StepView& view) override;
-  void OnSent(const MessageName& name, const MessageFault& fault, Time arrival) override;
-  void OnLost(const MessageName& name, Loss why) override;
-  void OnWindow(std::uint64_t window, const FaultState& faults) override;
-  void OnCrash(const CrashPoint& crash) override;
-  void OnHeal(const FaultState& lasting) override;
-  void OnCommand(const stampede::Command& command, Time now) override;
+ protected:
+  void AddStep(const StepView& view, const Arrival& arrival) override;
+  void AddIncident(const Incident& incident) override;
+  void AddMessage(const Message& message) override;
+  void AddPeriod(const FaultPeriod& period) override;
+
+  const RunEvents& events() const { return all_; }
+  const LineChooser& lines() const { return chooser_; }
+  // The effect that has sent the message; null if its step has no row.
+  Output* OutputOf(const Message& message);
+  // "Prepare", "view timer", "operation".
+  std::string TypeOfInput(const StepView& view) const;
 
  private:
   struct Node {
@@ -51,45 +52,30 @@ class TimelineRecorder final : public WholeRunObserver {
     std::string state;  // JSON; empty if it is not known
     std::shared_ptr<const std::vector<Change>> fields;
     std::map<std::string, std::string> written;  // by table and key, since its latest start
-    std::optional<Time> jumped_at;               // when its clock last jumped
-    bool is_fired_early = false;                 // by the latest command
-    std::map<NodeId, std::uint64_t> newest;  // by sender: the latest step whose message has arrived
-    std::uint64_t latest_handler = 0;        // the latest step that ran its code
+    std::uint64_t latest_handler = 0;            // the latest step that ran its code
     std::uint64_t latest_write = 0;
     std::uint64_t unreported = 0;         // the first step whose changes wait for a sync
     std::vector<std::string> operations;  // of a client, in order
-  };
-  struct Sent {
-    std::uint64_t step = 0;
-    Time at;
-    bool is_delayed = false;  // or held
   };
 
   bool IsInGap(std::uint64_t step) const;
   RunEvent& AddBetween(RowKind kind, std::string text);
   void CountInGap(std::uint64_t steps, std::uint64_t faults);
-  void AddJumps(FaultState& faults, Time now);
-  void AddStep(const StepView& view, std::uint64_t sync_cause);
   void SetInput(const StepView& view, RunEvent& event);
-  void SetTiming(const StepView& view, RunEvent& event);
   void SetOutputs(const StepView& view, RunEvent& event);
   void SetChanges(const StepView& view, RunEvent& event);
   void PinWrites(NodeId node);
+  void MarkUnsent();
+  void AddDurations();
   void AddLines();
   void AddNotes();
 
   const std::uint64_t steps_;
-  const AnyRun* run_ = nullptr;
-  Vocabulary words_;
   std::vector<std::string> marks_;
-  Duration usual_latency_;
-  std::optional<StoryWriter> story_;
+  bool has_calls_ = false;
   RunEvents all_;
   std::map<NodeId, Node> nodes_;
-  std::map<std::uint64_t, Sent> in_flight_;  // by packed name
-  std::optional<MessageName> latest_loss_;
-  StepCauses causes_;
-  stampede::internal::UnsyncedWrites unsynced_;
+  std::map<std::uint64_t, std::vector<FaultPeriod>> periods_;  // by their beginning
   LineChooser chooser_;
   ToldRun told_;
 };

@@ -1,10 +1,13 @@
 // Turns the events of a run into the rows of its timeline.
 #include <algorithm>
+#include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
@@ -39,6 +42,87 @@ std::string InputText(const RunEvent& step, const std::string& fields) {
                       Prefixed(" from ", step.from), Prefixed(", ", step.timing));
 }
 
+bool IsMissed(const Output& output) {
+  return output.is_lost() || output.dies_with_sender || output.end == MessageEnd::kHeld;
+}
+
+// "r1 r2 never get it: link cut; r3 never gets it"
+std::string ShowMisses(std::span<const Output> outputs) {
+  std::map<std::string, std::vector<std::string>> receivers;  // by what they miss, and why
+  for (const Output& output : outputs) {
+    if (!IsMissed(output)) continue;
+    std::string miss = output.is_copy            ? "the duplicate"
+                       : output.has_copy_arrived ? "the original"
+                                                 : "it";
+    if (output.dies_with_sender) miss += ": the sender crashes";
+    if (output.is_lost()) miss += ": " + std::string(ReasonOf(output.end.value_or(MessageEnd())));
+    receivers[miss].push_back(output.to.value_or(NodeId()).ToString());
+  }
+  std::vector<std::string> misses;
+  misses.reserve(receivers.size());
+  for (const auto& [miss, nodes] : receivers) {
+    misses.push_back(absl::StrCat(absl::StrJoin(nodes, " "),
+                                  nodes.size() == 1 ? " never gets " : " never get ", miss));
+  }
+  return absl::StrJoin(misses, "; ");
+}
+
+// The length of the broadcast at the front. A node must not both get it and miss it.
+std::size_t LengthOfBroadcast(std::span<const Output> outputs) {
+  std::map<std::optional<NodeId>, bool> misses;
+  std::size_t count = 0;
+  for (const Output& output : outputs) {
+    const bool differs =
+        !output.is_copy &&
+        misses.try_emplace(output.to, IsMissed(output)).first->second != IsMissed(output);
+    if (count > 0 && (differs || output.type != outputs[0].type || !output.key.empty() ||
+                      !outputs[0].key.empty()))
+      break;
+    ++count;
+  }
+  return count;
+}
+
+// "write", "Prepare (r1 never gets it)", "PutObject a (ok)". A broadcast is one item, and so is
+// each call with a key. `whole` adds the receivers.
+std::vector<std::string> ShowOutputs(std::span<const Output> outputs, bool whole) {
+  std::vector<std::string> items;
+  while (!outputs.empty()) {
+    const Output& first = outputs.front();
+    const std::size_t count = LengthOfBroadcast(outputs);
+    std::string text =
+        first.type + Prefixed(" ", stampede::internal::Clipped(first.key, kFieldsWidth));
+    if (whole && first.to.has_value()) {
+      text += " to";
+      for (const Output& output : outputs.first(count)) {
+        if (!output.is_copy) text += " " + output.to.value_or(NodeId()).ToString();
+      }
+    }
+    std::string fate = ShowMisses(outputs.first(count));
+    const bool has_row = first.reply != nullptr && (whole || first.reply->omitted == Omitted::kNo);
+    if (fate.empty() && !first.key.empty() && !has_row) fate = first.outcome;
+    items.push_back(fate.empty() ? text : absl::StrCat(text, " (", fate, ")"));
+    outputs = outputs.subspan(count);
+  }
+  return items;
+}
+
+// The paths of a node's fields begin alike if its state only wraps another struct. Returns the
+// length of that part, which leaves each of them a name.
+std::size_t LengthOfSharedPrefix(const std::set<std::string>& paths) {
+  std::size_t length = 0;
+  for (std::size_t dot = 0; (dot = paths.begin()->find('.', dot)) != std::string::npos;) {
+    const std::string prefix = paths.begin()->substr(0, ++dot);
+    const auto keeps_name = [&](const std::string& path) {
+      return path.starts_with(prefix) && absl::ascii_isalpha(static_cast<unsigned char>(path[dot]));
+    };
+    if (!std::ranges::all_of(paths, keeps_name)) break;
+    length = dot;
+    if (paths.size() == 1) break;  // the rest may be a map and its only key
+  }
+  return length;
+}
+
 bool IsUnchanged(const Change& field, const RunEvent& step) {
   return !field.path.empty() && std::ranges::none_of(step.changes, [&field](const Change& change) {
     return field.path == change.path || field.path.starts_with(change.path + ".") ||
@@ -49,12 +133,21 @@ bool IsUnchanged(const Change& field, const RunEvent& step) {
 class RowWriter {
  public:
   RowWriter(const RunEvents& run, const TrackedValues& tracked) : run_(run), tracked_(tracked) {
+    std::map<NodeId, std::set<std::string>> paths;
+    std::map<NodeId, const std::vector<Change>*> states;
     for (const RunEvent& event : run.events) {
+      const NodeId node = event.node.value_or(NodeId());
+      if (event.state != nullptr) states[node] = event.state.get();
       for (const Change& change : event.changes) {
+        paths[node].insert(change.path);
         for (std::size_t dot = 0; dot != std::string::npos;)
           variables_.insert(change.path.substr(0, dot = change.path.find('.', dot + 1)));
       }
     }
+    for (const auto& [node, fields] : states) {
+      for (const Change& field : *fields) paths[node].insert(field.path);
+    }
+    for (const auto& [node, own] : paths) prefixes_[node] = LengthOfSharedPrefix(own);
   }
 
   Row RowOf(const RunEvent& event) const {
@@ -93,7 +186,7 @@ class RowWriter {
  private:
   static Cells Whole(const RunEvent& step) {
     Cells cells;
-    std::vector<std::string> done = step.whole_outputs;
+    std::vector<std::string> done = ShowOutputs(step.outputs, /*whole=*/true);
     Append(step.results, done);
     cells.event = InputText(step, step.fields) + Prefixed(" -> ", absl::StrJoin(done, ", "));
     if (!step.new_role.empty()) cells.state.push_back(step.new_role);
@@ -127,29 +220,31 @@ class RowWriter {
     const std::string input = step.request == nullptr
                                   ? InputText(step, fields)
                                   : CallText(*step.request, fields + Prefixed(", ", step.timing));
-    if (step.kind == RowKind::kStep) {
-      // Without a crash, the disk matters only if an invariant looks at it.
-      std::vector<std::string> outputs = step.outputs;
-      if (!run_.has_crashes && !step.shows_state && !step.shows_writes)
-        std::erase_if(outputs, [](const std::string& one) {
-          return one == kWriteOutput || one == kSyncOutput;
-        });
-      cells.event = input + Prefixed(" -> ", absl::StrJoin(outputs, ", "));
-    } else if (step.results.empty()) {
-      cells.event = stampede::internal::Clipped(input, kMaxLineLength);
-    } else {
-      cells.event = stampede::internal::Clipped(absl::StrJoin(step.results, ", "), kMaxLineLength);
-      if (step.shows_state || step.faults > 0 || !step.changes.empty())
-        cells.state.push_back("on " + (step.shows_state ? input : InputText(step, "")));
-    }
+    std::vector<Output> outputs = step.outputs;
+    // Without a crash, the disk matters only if an invariant looks at it.
+    if (!run_.has_crashes && !step.shows_state && !step.shows_writes)
+      std::erase_if(outputs, [](const Output& one) { return !one.to.has_value(); });
+    // That an operation sends a request goes without saying.
+    if (step.kind == RowKind::kOperation && ShowMisses(outputs).empty())
+      std::erase_if(outputs, [](const Output& one) { return one.key.empty(); });
+    cells.event =
+        step.kind == RowKind::kStep
+            ? input
+            : stampede::internal::Clipped(
+                  step.results.empty() ? input : absl::StrJoin(step.results, ", "), kMaxLineLength);
+    cells.event += Prefixed(" -> ", absl::StrJoin(ShowOutputs(outputs, /*whole=*/false), ", "));
+    // The fields of a reply are mostly its result.
+    if (!step.results.empty() && (step.shows_state || step.faults > 0 || !step.changes.empty()))
+      cells.state.push_back("on " + InputText(step, ""));
     AddChanges(step, scale, cells);
-    if (step.shows_state && step.state != nullptr) {
+    if (step.shows_state && step.state != nullptr && step.results.empty()) {
       // Most fields of a state never change in a short run.
       std::vector<Change> held;
       for (const Change& field : *step.state) {
         if (IsUnchanged(field, step) && variables_.contains(field.path)) held.push_back(field);
       }
-      AddHeld(step, ShowBriefChanges(held, {}, kUnchangedWidth), cells);
+      AddHeld(step, ShowBriefChanges(WithoutPrefix(step, std::move(held)), {}, kUnchangedWidth),
+              cells);
       // A handler that throws, or has not synced yet, may have changed more than it has reported.
       if (run_.hides_state && !cells.unchanged.empty()) cells.unchanged.back() += " (as reported)";
     }
@@ -171,9 +266,16 @@ class RowWriter {
                         Prefixed(", ", request.timing), ": ", reply);
   }
 
+  std::vector<Change> WithoutPrefix(const RunEvent& step, std::vector<Change> changes) const {
+    const auto prefix = prefixes_.find(step.node.value_or(NodeId()));
+    for (Change& change : changes)
+      change.path.erase(0, prefix == prefixes_.end() ? 0 : prefix->second);
+    return changes;
+  }
+
   void AddChanges(const RunEvent& step, std::size_t scale, Cells& cells) const {
     // The row of an invocation has the operation already.
-    std::vector<Change> changes = step.changes;
+    std::vector<Change> changes = WithoutPrefix(step, step.changes);
     std::erase_if(changes, [&step](const Change& change) {
       return step.input == InputKind::kInvoke && change.after == '"' + step.text + '"';
     });
@@ -202,7 +304,8 @@ class RowWriter {
 
   const RunEvents& run_;
   const TrackedValues& tracked_;
-  std::set<std::string> variables_;  // the paths that change in some node, and their parents
+  std::set<std::string> variables_;         // the paths that change in some node, and their parents
+  std::map<NodeId, std::size_t> prefixes_;  // see LengthOfSharedPrefix()
 };
 
 }  // namespace

@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t kMinIdleRepeats = 3;
 constexpr std::size_t kMinRepeats = 7;
 // The lines for the timeline and the violation's details, with which a finding has at most 80.
-constexpr std::size_t kUsualLines = 49;
+constexpr std::size_t kUsualLines = 58;
 constexpr std::size_t kMinLines = 30;
 // Only beyond this are steps left out that repeat no other.
 constexpr std::size_t kMaxLines = 200;
@@ -44,10 +44,21 @@ bool IsCounted(const RunEvent& event) {
          event.omitted != Omitted::kMerged;
 }
 
+// A broadcast counts once. What a fault has taken, and a call without an answer, stand out.
+std::string KindOfOutputs(const RunEvent& event) {
+  std::vector<std::string> types;
+  bool has_loss = false;
+  for (const Output& output : event.outputs) {
+    if (types.empty() || types.back() != output.type) types.push_back(output.type);
+    has_loss |= output.is_lost() || (!output.key.empty() && output.received == 0);
+  }
+  return absl::StrJoin(types, ",") + (has_loss ? "!" : "");
+}
+
 // Equal for events that do the same with other values.
 std::string KindOf(const RunEvent& event, bool of_any_node) {
   std::string kind =
-      absl::StrCat(event.type, "|", event.timing_type, "|", absl::StrJoin(event.outputs, ","), "|",
+      absl::StrCat(event.type, "|", event.timing_type, "|", KindOfOutputs(event), "|",
                    event.new_role, "|", event.results.size(), "|", absl::StrJoin(event.marks, ","));
   if (event.request != nullptr) absl::StrAppend(&kind, "|", KindOf(*event.request, true));
   if (of_any_node) return kind;
@@ -206,12 +217,15 @@ void PinValues(const TrackedValues& tracked, RunEvents& run) {
 
 void RankLines(RunEvents& run) {
   std::vector<RunEvent*> lines;
+  std::size_t room = kMaxLinesOfBinaries;
   for (auto event = run.events.rbegin(); event != run.events.rend(); ++event) {
-    if (event->kind == RowKind::kOutput) lines.push_back(&*event);
+    if (event->kind != RowKind::kOutput) continue;
+    if (!event->is_pinned) lines.push_back(&*event);
+    if (event->is_pinned && room > kMaxLinesOfBinaries / 2) --room;
   }
   std::ranges::stable_sort(lines, std::greater(), &RunEvent::worth);
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    if (i >= kMaxLinesOfBinaries || lines[i]->worth <= 0) lines[i]->omitted = Omitted::kLowRank;
+    if (i >= room || lines[i]->worth <= 0) lines[i]->omitted = Omitted::kLowRank;
   }
 }
 

@@ -15,9 +15,8 @@
 namespace stampede::report {
 namespace {
 
-constexpr std::size_t kTableWidth = 118;
-constexpr std::size_t kMinStateColumn = 36;
-constexpr std::size_t kMaxEventColumn = 58;
+constexpr std::size_t kTableWidth = 98;  // a finding indents it by two
+constexpr std::size_t kMinColumn = 24;
 
 // Adds "12 steps" to `counts`, unless there are none.
 void AddCount(std::uint64_t count, const char* one, const char* many,
@@ -79,22 +78,35 @@ std::vector<std::string> Wrapped(const std::vector<std::string>& items, const ch
   return lines;
 }
 
+// Keeps what a step sends in one line, unless that takes another.
+std::vector<std::string> WrappedEvent(const std::string& event, std::size_t width) {
+  std::vector<std::string> lines = Wrapped(absl::StrSplit(event, ' '), "", "", width);
+  const std::size_t arrow = event.rfind(" -> ");
+  if (lines.size() < 2 || arrow == std::string::npos || LettersIn(event.substr(arrow)) >= width)
+    return lines;
+  std::vector<std::string> words = absl::StrSplit(event.substr(0, arrow), ' ');
+  words.push_back(event.substr(arrow + 1));
+  std::vector<std::string> whole = Wrapped(words, "", "", width);
+  return whole.size() <= lines.size() ? whole : lines;
+}
+
 class Table {
  public:
   Table(const std::vector<Row>& rows, bool whole) : whole_(whole) {
+    std::size_t widest = 0;  // of the events that have a state beside them
     for (const Row& row : rows) {
       node_width_ = std::max(node_width_, LettersIn(row.node));
       if (!CellsOf(row).state.empty() || !CellsOf(row).unchanged.empty())
-        event_width_ = std::max(event_width_, LettersIn(CellsOf(row).event));
+        widest = std::max({widest, LettersIn(CellsOf(row).event), sizeof("event") - 1});
     }
-    const bool has_state = event_width_ > 0;
-    event_width_ = std::clamp(event_width_, sizeof("event") - 1, kMaxEventColumn);
+    const bool has_state = widest > 0;
     step_width_ = std::max<std::size_t>(4, std::to_string(rows.back().step).size());
     // In an exact schedule only the order matters.
     if (whole || rows.back().at >= Time() + Milliseconds(10))
       time_width_ = TimeOf(rows.back()).size() + 1;
     std::string head = Head(' ', "step", "ms", "node");
     event_column_ = head.size();
+    event_width_ = BestEventWidth(rows, widest);
     head += "event";
     if (has_state) PadTo(state_column(), head);
     lines_.push_back({head + (has_state ? "state" : "")});
@@ -127,21 +139,49 @@ class Table {
     return head;
   }
 
-  void Add(const Row& row) {
+  std::size_t room() const {
+    return std::max(kTableWidth - std::min(event_column_, kTableWidth), 3 * kMinColumn);
+  }
+
+  // The lines of the event column and of the state column.
+  std::pair<std::vector<std::string>, std::vector<std::string>> Columns(
+      const Row& row, std::size_t event_width) const {
     const Cells& cells = CellsOf(row);
-    const std::string event = EscapeControls(cells.event);
-    if (row.kind == RowKind::kGap)
-      return lines_.push_back({Head(' ', "...", "", "") + event, true});
-    const bool is_between = row.kind == RowKind::kFault || row.kind == RowKind::kNote;
-    const char mark = row.is_violation ? 'x' : row.faults > 0 ? '!' : ' ';
-    const std::size_t width = kTableWidth - std::min(state_column(), kTableWidth - kMinStateColumn);
+    const std::size_t width = room() - event_width - 2;
     std::vector<std::string> state = Wrapped(cells.state, "", ",", width);
     for (std::string& line : Wrapped(cells.unchanged, "unchanged: ", ",", width))
       state.push_back(std::move(line));
-    // An event that has the row for itself stays in one line, so that grep finds it.
-    const std::vector<std::string> events =
-        state.empty() ? std::vector{event}
-                      : Wrapped(absl::StrSplit(event, ' '), "", "", event_width_);
+    // What a program has printed stays in one line, so that grep finds it.
+    if (state.empty() && (whole_ || row.kind == RowKind::kOutput))
+      return {{EscapeControls(cells.event)}, {}};
+    return {WrappedEvent(cells.event, state.empty() ? room() : event_width), state};
+  }
+
+  // The width that needs the fewest lines. A sample of the rows decides.
+  std::size_t BestEventWidth(const std::vector<Row>& rows, std::size_t widest) const {
+    constexpr std::size_t kMaxSamples = 100;
+    std::pair best(SIZE_MAX, std::size_t{0});
+    for (std::size_t width = std::min(widest, kMinColumn);
+         width <= std::min(widest, room() - kMinColumn); ++width) {
+      std::size_t cost = 0;
+      for (std::size_t i = 0; i < rows.size(); i += 1 + rows.size() / kMaxSamples) {
+        const auto [events, state] = Columns(rows[i], width);
+        cost += std::max(events.size(), state.size());
+        // An item is never broken. If it is too long, the terminal gives it another line.
+        for (const std::string& line : state) cost += width + 2 + LettersIn(line) > room() ? 2U : 0;
+      }
+      if (cost <= best.first) best = {cost, width};
+    }
+    return best.second;
+  }
+
+  void Add(const Row& row) {
+    const Cells& cells = CellsOf(row);
+    if (row.kind == RowKind::kGap)
+      return lines_.push_back({Head(' ', "...", "", "") + EscapeControls(cells.event), true});
+    const bool is_between = row.kind == RowKind::kFault || row.kind == RowKind::kNote;
+    const char mark = row.is_violation ? 'x' : row.faults > 0 ? '!' : ' ';
+    const auto [events, state] = Columns(row, event_width_);
     for (std::size_t i = 0; i < std::max(events.size(), state.size()); ++i) {
       std::string line =
           i > 0 ? std::string(event_column_, ' ')

@@ -129,6 +129,7 @@ absl::StatusOr<ComparedRun> BuildPair::CompareLines(const BuildRequest& request,
       auto step = ParseJson(line);
       if (!step.ok()) return step.status();
       step->erase("input");
+      DecodeEffects(*step, ignored_);
       if (is_whole_run) comparer.Learn(side, *step);
       if (!comparer.Skips(*step)) steps[side].push_back(*std::move(step));
     }
@@ -148,6 +149,11 @@ absl::StatusOr<ComparedRun> BuildPair::CompareLines(const BuildRequest& request,
         shared == 0 ? BehaviorDifference() : DifferenceAt(now[shared - 1], std::string());
     compared.difference->what = std::move(what);
     compared.at = std::min(before.result.run.end, after.result.run.end);
+  }
+  if (const Vocabulary words = protocol_->vocabulary();
+      compared.difference.has_value() && !words.roles.empty()) {
+    if (const auto run = ParseScenario(request.scenario, words); run.ok())
+      compared.difference->layout = ClusterLayout(words.roles, run->groups, run->replicas);
   }
   compared.has_noise = !compared.difference.has_value();
   compared.is_whole = after.result.run.steps < kMaxComparedSteps;

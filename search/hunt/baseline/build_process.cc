@@ -14,6 +14,7 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/process/system_process.h"
+#include "stampede/replay/behavior_difference.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/aimed_plans.h"
@@ -145,7 +146,7 @@ class BuildServer {
       outputs.on_step = [&](const StepView& step, const RunControl&) {
         if (request.wants_fingerprints) answer.fingerprints.push_back(step.fingerprint);
         if (request.lines_from != 0 && step.step >= request.lines_from)
-          answer.lines.push_back(step.TraceLine());
+          answer.lines.push_back(LineToCompare(step));
       };
     }
     if (request.seed_to_record.has_value()) {

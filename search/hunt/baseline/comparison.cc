@@ -20,7 +20,7 @@ namespace {
 // The first for protocols in C++, the second for external nodes, the third for binaries.
 std::uint64_t BySpeed(const ProtocolDriver& protocol, std::array<std::uint64_t, 3> values) {
   if (RunsAreSlow(protocol.vocabulary())) return values[2];
-  return values[LanguageOfNodes() == NodeLanguage::kCpp ? 0 : 1];
+  return values[NodesAreExternal() ? 1 : 0];
 }
 
 bool AreEqualRuns(const RunOutcome& a, const RunOutcome& b) {

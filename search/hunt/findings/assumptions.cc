@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/node_language.h"
+#include "stampede/core/json.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -17,6 +18,22 @@ namespace stampede::internal {
 namespace {
 
 using scenario::Scenario;
+
+// An experiment tells only about its run. The same bug may show in others without the assumption,
+// so the line leaves the verdict on that to another hunt.
+std::string Conclusion(const std::string& passes_if, const std::string& use_if,
+                       const std::string& next) {
+  return "This run passes " + passes_if + ", but another run may not. If " + use_if + ", " + next +
+         ".";
+}
+
+// The setting of an adapter whose clients move between nodes, although those of the tool that it
+// replaces do not.
+constexpr char kClientsStay[] = "clients_stay";
+bool CanKeepClients(const ProtocolDriver& protocol) {
+  return StepsAreOpaque(protocol.vocabulary()) &&
+         ParseJson(protocol.usual_config()).value_or(Json()).contains(kClientsStay);
+}
 
 class Experiments {
  public:
@@ -28,23 +45,25 @@ class Experiments {
     Scenario changed = failing_;
     changed.assumes_led_majority = true;
     if (protocol_.vocabulary().roles.empty() && HasLeaderAndLastingFault() && Passes(changed)) {
-      return "It would be allowed if only a majority around the current leader had to make "
-             "progress. " +
-             Hint("Return LedMajority from CanProgress", "Declare led-majority in {progress}") +
-             " if your nodes keep a leader that reaches a majority, as with pre-vote and "
-             "check-quorum.";
+      return Conclusion(
+          "if only a majority around the leader has to make progress",
+          "your nodes keep a leader that reaches a majority, as with pre-vote and "
+          "check-quorum",
+          Hint("return LedMajority from CanProgress", "declare led-majority in {progress}") +
+              " and repeat the hunt");
     }
     if (PassesWithChanged<scenario::Inject>(
             [](auto& inject) { return std::exchange(inject.lasts, false); })) {
-      return "It needs a fault that never heals. Hunt with --no-faults lasting" +
-             Hint("", ", or declare whole-network in {progress},") +
-             " if your system promises progress only after all faults have healed.";
+      return Conclusion("if its permanent faults heal",
+                        "your system promises progress only after all faults have healed",
+                        "repeat the hunt with --no-faults lasting" +
+                            Hint("", ", or declare whole-network in {progress}"));
     }
     if (PassesWithChanged<scenario::Crash>([this](auto& crash) { return Restarts(crash); })) {
-      return "It needs a node that never restarts. Hunt with --no-faults crash, or allow 0 crashes "
-             "in " +
-             Hint("Budget", "{faults}") +
-             ", if your system promises progress only when all its nodes are up.";
+      return Conclusion("if its crashed nodes restart",
+                        "your system promises progress only when all its nodes are up",
+                        "repeat the hunt with --no-faults crash, or allow 0 crashes in " +
+                            Hint("Budget", "{faults}"));
     }
     return "";
   }
@@ -54,7 +73,7 @@ class Experiments {
     const std::string disorder = FindDisorder();
     if (disorder.empty()) return "";
     Scenario changed = failing_;
-    changed.ordered = true;
+    changed.ordered = changed.connection_per_call = true;
     std::erase_if(changed.steps, [](const scenario::Step& step) {
       const auto* on = std::get_if<scenario::OnMessages>(&step.action);
       return on != nullptr && on->verb == scenario::OnMessages::Verb::kDuplicate;
@@ -66,11 +85,28 @@ class Experiments {
       changed.network_salt = failing_.network_salt + variation;
       if (!Passes(changed)) return "";
     }
-    return (is_shrunk ? "It needs " + disorder + ", which TCP would not deliver. "
-                      : "This run has " + disorder +
-                            ", and passes on links like TCP's; another run may not. ") +
-           Hint("Declare kNetwork = Network::kOrdered", "Declare ordered in {network}") +
-           ", or hunt with --ordered, if each pair of nodes uses one connection at a time.";
+    return Conclusion("without " + disorder, "each pair of nodes uses one TCP connection at a time",
+                      "repeat the hunt with --ordered, or declare " +
+                          Hint("kNetwork = Network::kOrdered", "ordered in {network}"));
+  }
+
+  std::string OfMovingClients(bool is_shrunk) const {
+    Json options = ParseJson(failing_.options).value_or(Json::object());
+    if (failing_.replicas == 1 || options[kClientsStay] == true) return "";
+    options[kClientsStay] = true;
+    Scenario moving = failing_;
+    if (!moving.flexible.has_value()) moving.flexible.emplace();
+    // Any other choice of nodes makes a fragile run pass. So a long run must still fail if its
+    // clients move in other ways. A shrunk one has too few requests for that.
+    for (std::uint64_t variation = 0; variation < 3; ++variation) {
+      moving.entropy_salt = failing_.entropy_salt + variation;
+      Scenario staying = moving;
+      staying.options = JsonLine(options);
+      if (!Passes(staying) || (variation > 0 && !is_shrunk && Passes(moving))) return "";
+    }
+    return Conclusion("if clients keep their nodes, as they do in Maelstrom",
+                      "your program relies on that",
+                      "repeat the hunt with --set " + std::string(kClientsStay) + "=true");
   }
 
   // Hunts also use sizes that tolerate no more liars than the smallest does.
@@ -80,7 +116,9 @@ class Experiments {
     if (sizes.empty() || replicas <= sizes.front() || replicas >= sizes.back()) return "";
     return "This run has " + std::to_string(replicas) +
            " replicas, which tolerate as many liars as " + std::to_string(sizes.front()) +
-           ". Check your quorum sizes, or return an error from Validate for the cluster sizes "
+           ". To see whether the size matters, repeat the hunt with --replicas " +
+           std::to_string(sizes.front()) +
+           ". If it does, check your quorum sizes, or return an error from Validate for the sizes "
            "that your protocol does not support.";
   }
 
@@ -140,8 +178,8 @@ class Experiments {
       sent = std::max(sent, step.cause.step);
     });
     if (is_duplicated)
-      return is_reordered ? "a duplicated or reordered message" : "a duplicated message";
-    return is_reordered ? "a reordered message" : "";
+      return is_reordered ? "duplicated and reordered messages" : "duplicated messages";
+    return is_reordered ? "reordered messages" : "";
   }
 
   void Watch(decltype(RunOutputs::on_step) on_step) const {
@@ -160,7 +198,7 @@ bool CanFindAssumptions(const ProtocolDriver& protocol, const Violation& violati
   // Each experiment repeats the run. A step that ends its process is known only for the run itself.
   constexpr std::uint64_t kMaxSteps = 200'000;
   return violation.step <= kMaxSteps && !IsFatal(violation.invariant) &&
-         !RunsAreSlow(protocol.vocabulary());
+         (!RunsAreSlow(protocol.vocabulary()) || CanKeepClients(protocol));
 }
 
 std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const Scenario& failing,
@@ -169,6 +207,7 @@ std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const S
   if (!CanFindAssumptions(protocol, violation)) return {};
   const auto find = [&] {
     const Experiments experiments(protocol, failing);
+    if (RunsAreSlow(protocol.vocabulary())) return experiments.OfMovingClients(is_shrunk);
     const std::string of_progress =
         IsOfLiveness(violation.invariant) ? experiments.OfProgress() : "";
     const bool has_messages = !protocol.has_sockets() && !StepsAreOpaque(protocol.vocabulary());

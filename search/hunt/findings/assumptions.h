@@ -1,4 +1,4 @@
-// Finds out which assumption a failure rests on, by repeating its run with one of them changed.
+// Finds out which assumption a failing run rests on, by repeating it with one of them changed.
 #ifndef STAMPEDE_HUNT_FINDINGS_ASSUMPTIONS_H_
 #define STAMPEDE_HUNT_FINDINGS_ASSUMPTIONS_H_
 
@@ -13,7 +13,8 @@ namespace stampede::internal {
 bool CanFindAssumptions(const ProtocolDriver& protocol, const Violation& violation);
 
 // `failing` ends with `violation`. Returns a sentence for each change with which it passes. The
-// sentence names the declaration or flag, and says when it is right to use it.
+// sentence is about this run only. It names the hunt that tells about others, and says when that is
+// right.
 std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol,
                                          const scenario::Scenario& failing,
                                          const Violation& violation, bool is_shrunk,

@@ -36,12 +36,9 @@ void AddScenarioOf(const ShrinkReport& shrunk, const ProtocolDriver& protocol,
   if (!shrunk.violation.invariant.empty()) report.scenario_violation = shrunk.violation;
   const ClusterLayout layout(protocol.vocabulary().roles, shown.groups, shown.replicas);
   if (layout.is_declared()) report.node_name = layout.NameOf(report.shown_violation().node);
-  for (const scenario::Step& step : shown.steps) {
-    report.scenario_steps.push_back(ShowStepOf(step, protocol.vocabulary()));
-    if (layout.is_declared())
-      report.scenario_steps.back() =
-          JsonLine(StepWithNames(*ParseJson(report.scenario_steps.back()), layout));
-    if (internal::IsFault(step.action)) report.faults.push_back(report.scenario_steps.back());
+  report.scenario_steps = ShowStepsOf(shown, protocol.vocabulary());
+  for (std::size_t i = 0; i < shown.steps.size(); ++i) {
+    if (internal::IsFault(shown.steps[i].action)) report.faults.push_back(report.scenario_steps[i]);
   }
   report.shortest = shrunk.shrunk.finished;
   report.interrupted = shrunk.interrupted;

@@ -3,9 +3,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/message_text.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/time_text.h"
+#include "stampede/core/json.h"
 #include "stampede/hunt/findings/finding_report.h"
 
 namespace stampede {
@@ -14,10 +17,9 @@ namespace {
 using Lines = std::vector<std::string>;
 using report::TableLine;
 
-constexpr std::size_t kScenarioColumns = 112;
+constexpr std::size_t kScenarioColumns = 96;
 // Unless --whole. A detail may hold the whole state of a node.
 constexpr std::size_t kMaxDetailLength = 600;
-constexpr std::size_t kMaxScenarioLines = 30;
 
 std::string NodeOf(const FindingReport& report) {
   return report.node_name.empty() ? report.shown_violation().node.ToString() : report.node_name;
@@ -87,24 +89,33 @@ void AddTimeline(const FindingReport& report, bool whole, const std::string& res
   }
 }
 
+// A scenario lists only the options that differ from their first value.
+void AddOptionsOfLibrary(const FindingReport& report, std::vector<TableLine>& out) {
+  if (!internal::NodesAreLibrary()) return;
+  const Json scenario = ParseJson(report.scenario).value_or(Json());
+  if (!scenario.contains("options")) return;
+  std::string options;
+  for (const auto& [name, value] : scenario["options"].items()) {
+    if (name != "draws_tick_first")
+      absl::StrAppend(&options, options.empty() ? "" : ", ", name, "=", JsonLine(value));
+  }
+  if (!options.empty()) out.push_back({"  options that differ from their default: " + options});
+}
+
 void AddScenario(const FindingReport& report, bool whole, std::vector<TableLine>& out) {
   if (report.scenario.empty()) return;
-  const Lines lines = ScenarioToPaste(report);
   const char* how_short = "shrinking stopped at its limit";
   if (report.shortest) how_short = "the shortest found";
   if (report.interrupted) how_short = "the shortest so far: shrinking was interrupted";
-  out.emplace_back();
-  // Only a hunt's directory has both. Other files are temporary, and the reader of a CI log does
-  // not have them.
-  const bool is_kept = report.scenario_file.ends_with("/story.json") && !report.page_file.empty();
-  if (!whole && (is_kept || lines.size() > kMaxScenarioLines)) {
+  if (!whole) {
     out.push_back({absl::StrCat("  Its scenario has ", report.size(),
                                 report.size() == 1 ? " action (" : " actions (", how_short,
                                 "). --whole prints it.")});
     return;
   }
+  out.emplace_back();
   out.push_back({absl::StrCat("  A scenario that fails like this (", how_short, "):")});
-  for (const std::string& line : lines) out.push_back({"    " + line});
+  for (const std::string& line : ScenarioToPaste(report)) out.push_back({"    " + line});
 }
 
 Lines FootOf(const FindingReport& report) {
@@ -132,6 +143,7 @@ std::string FindingText(const FindingReport& report, const TextStyle& style, boo
   std::vector<TableLine> lines;
   if (!internal::IsClaim(violation)) lines.push_back({"  " + Abridged(violation.summary, whole)});
   AddDetails(report, whole, lines);
+  AddOptionsOfLibrary(report, lines);
   for (const std::string& sentence : report.assumptions) lines.push_back({"  " + sentence});
   if (report.count > 1) {
     lines.push_back({absl::StrCat(
@@ -183,12 +195,18 @@ std::vector<std::string> CommandsOf(const FindingReport& report) {
   if (!report.shrink_command.empty()) lines.push_back("Shrink more: " + report.shrink_command);
   const bool is_longer =
       report.scenario_violation->step > report.outcome.steps && report.origin_actions > 0;
+  std::string origin =
+      has_own ? ": " + report.replay_command : absl::StrCat(": run seed ", report.outcome.seed);
+  if (has_own &&
+      absl::StrReplaceAll(report.shrunk_command, {{" --shrunk", ""}}) == report.replay_command)
+    origin = ", which you get without --shrunk";
   lines.push_back(absl::StrCat(
       "Origin:      a run of ", report.outcome.steps, " steps",
       is_longer ? absl::StrCat(", which is shorter but has ", report.origin_actions, " actions")
                 : "",
-      report.is_small_plan ? ", of whose faults this new run has some" : "", ": ",
-      has_own ? report.replay_command : absl::StrCat("run seed ", report.outcome.seed)));
+      origin));
+  if (report.is_small_plan)
+    lines.emplace_back("             This finding is a new run with some of its faults.");
   return lines;
 }
 

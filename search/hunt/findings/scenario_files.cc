@@ -10,6 +10,8 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/files/files.h"
@@ -79,6 +81,7 @@ void WarnOfEnding(const ProtocolDriver& protocol, scenario::Scenario scenario,
   if (ran.open_at_end.empty() || scenario.version >= 3 || scenario.stops_midway.has_value() ||
       !scenario.expect.violation.empty())
     return;
+  if (internal::TimeInDebuggers().count() > 0) return;  // it would stop at each breakpoint again
   scenario.stops_midway = false;
   const auto longer = internal::RunAttempt(protocol, scenario);
   if (!longer.ok() || !longer->result.run.violation.has_value()) return;
@@ -222,6 +225,29 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
   }
 }
 
+// Any text may be the claim of an assertion, so only a run without that violation shows a mistake.
+absl::Status CheckExpectedName(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                               const RunOutcome& run) {
+  const std::string& name = scenario.expect.violation;
+  if (scenario.finding.has_value() ||
+      (run.violation.has_value() && run.violation->invariant == name))
+    return absl::OkStatus();
+  if (!internal::HasLostInvariant(protocol, {.invariant = name, .is_assertion = false}))
+    return absl::OkStatus();
+  std::vector<std::string_view> known;
+  for (const InvariantInfo& info : protocol.invariants()) known.push_back(info.name);
+  std::string hyphenated = absl::AsciiStrToLower(name);
+  std::ranges::replace(hyphenated, ' ', '-');
+  const bool is_claim = std::ranges::any_of(name, [](unsigned char c) {
+    return !absl::ascii_isalnum(c) && c != '-' && c != '_' && c != '.';
+  });
+  if (is_claim && std::ranges::count(known, hyphenated) == 0) return absl::OkStatus();
+  return WithLine(
+      absl::InvalidArgumentError("/expect/violation: there is no invariant '" + name.substr(0, 64) +
+                                 "', and no such assertion failed" + Suggestion(hyphenated, known)),
+      scenario);
+}
+
 // Runs the scenario in `text` and fills in `result`.
 absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
                      const ScenarioTrace& trace, ScenarioFileResult& result) {
@@ -267,6 +293,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     if (!attempt.ok()) return attempt.status();
   }
   ScenarioResult& ran = attempt->result;
+  if (auto status = CheckExpectedName(protocol, *scenario, ran.run); !status.ok()) return status;
   ineffective.AddRun(ran);
   AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);

@@ -26,8 +26,8 @@ class ShrinkBudget {
   void NoteRunInChild(const RunOutcome& outcome);
   // Counts the work of a scenario's steps, and reports progress. Call it after its run.
   void NoteScenario(const scenario::Scenario& scenario);
-  // Sets the number of lines that progress reports show.
-  void NoteShortest(const scenario::Scenario& scenario) { fewest_steps_ = scenario.steps.size(); }
+  // Sets the number of actions that progress reports show.
+  void NoteShortest(std::size_t actions) { fewest_steps_ = actions; }
   // Makes runs that do not count towards the limit of events. Returns their events.
   std::uint64_t WithoutCounting(const std::function<void()>& make_runs);
 

@@ -370,7 +370,7 @@ constexpr ShrinkPass kPassesOfSteps[] = {
 // Each limit is about 20 CPU seconds.
 ShrinkPlan ShrinkPlanOf(const ProtocolDriver& protocol) {
   if (protocol.shrink_plan() != nullptr) return *protocol.shrink_plan();
-  if (LanguageOfNodes() != NodeLanguage::kCpp)
+  if (NodesAreExternal())
     return {.passes = kPassesOfSteps, .events = 600'000, .events_of_child = 300};
   if (protocol.has_files())
     return {.passes = kPassesOfSteps, .events = 4'000'000, .events_of_child = 250};

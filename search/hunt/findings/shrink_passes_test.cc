@@ -227,7 +227,7 @@ TEST(ShrinkResult, OfASchedulesDeliveriesNeedsOnlyThoseOutOfOrder) {
 TEST(ShrinkResult, IsNotWantedAndThenAStormIsRepeatedOnce) {
   const ProtocolDriver& raft = **Shipped().Find("raft");
   const auto runs = *raft.Open({.defect = "missing-term-is-zero"});
-  const RunOutcome storm = FirstFailure(*runs, 1);
+  const RunOutcome storm = FirstFailure(*runs, 2);
   ASSERT_EQ(storm.violation->invariant, kStormName);
   const auto steps = [] { return CurrentRunPosition().earlier_steps + CurrentRunPosition().step; };
   const std::uint64_t before = steps();

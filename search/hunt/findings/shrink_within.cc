@@ -251,7 +251,7 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& given, const Proto
   }
   const internal::ShrinkPlan plan =
       limits.plan != nullptr ? *limits.plan : internal::ShrinkPlanOf(protocol);
-  internal::ShrinkBudget budget(limits, plan, scenario.steps.size());
+  internal::ShrinkBudget budget(limits, plan, CountActions(scenario));
   internal::Shrinker shrinker(limits, protocol, plan, budget);
   Scenario start = scenario;
   // Its variants expect a violation, or are flexible, and must still end as it does.

@@ -181,7 +181,7 @@ void Shrinker::HandOver(Scenario scenario, const RunOutcome& run) {
   fewest_actions_ = CountActions(scenario);
   if (unconfirmed_ && CountActions(*unconfirmed_) >= fewest_actions_) unconfirmed_.reset();
   RemoveLooseEnds(scenario);
-  budget_.NoteShortest(scenario);
+  budget_.NoteShortest(CountActions(scenario));
   if (!limits_.on_improvement) return;
   scenario.expect.violation = run.violation->invariant;
   ShrinkReport report;

@@ -98,7 +98,7 @@ Json ProgressOf(const HuntState& state) {
   return {{"seconds", state.seconds},
           {"runs", state.made.size()},
           {"events", state.counts.events},
-          {"covered", CoveredBy(state.counts.named)},
+          {"covered", CoveredBy(state.counts)},
           {"findings", state.findings}};
 }
 
@@ -130,7 +130,7 @@ std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& pro
   for (const MergedGroup& group : merged.groups) {
     hunt["groups"].push_back(GroupOf(group, page_folder));
   }
-  hunt["coverage"] = CoverageOf(merged.state.counts.named);
+  hunt["coverage"] = CoverageOf(CoveredTotals(merged.state.counts));
   hunt["struck"] = StruckOf(merged.state.counts.named.struck);
   hunt["progress"] = Json::array();
   for (const HuntState& state : progress) hunt["progress"].push_back(ProgressOf(state));

@@ -182,7 +182,17 @@ RunTotals TotalsOf(const NamedCounts& counts, const ProtocolDriver& protocol) {
   return totals;
 }
 
-std::uint64_t CoveredBy(const NamedTotals& named) {
+NamedTotals CoveredTotals(const NamedCounts& counts) {
+  NamedTotals named = counts.named;
+  for (const internal::RunNote& note : counts.notes.Of(internal::CaveatKind::kNoSymptom)) {
+    const auto fault = std::ranges::find(named.faults, note.subject, &NamedTally::name);
+    if (note.met == 0 && fault != named.faults.end()) fault->tally = {};
+  }
+  return named;
+}
+
+std::uint64_t CoveredBy(const NamedCounts& counts) {
+  const NamedTotals named = CoveredTotals(counts);
   std::uint64_t covered = 0;
   for (const auto* tallies : {&named.faults, &named.marks, &named.received, &named.transitions}) {
     for (const NamedTally& each : *tallies) covered += each.tally.times > 0 ? 1 : 0;
@@ -199,6 +209,8 @@ std::uint64_t CoveredBy(const RunTotals& totals) {
   count(totals.marks);
   count(totals.received);
   count(totals.transitions);
+  for (const internal::RunNote& note : totals.notes.Of(internal::CaveatKind::kNoSymptom))
+    covered -= note.met == 0 ? 1 : 0;
   return covered;
 }
 

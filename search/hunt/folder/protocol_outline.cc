@@ -2,6 +2,7 @@
 
 #include "stampede/core/internal/node_language.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/sim/adversaries/seeded_adversary.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -31,6 +32,10 @@ ProtocolOutline OutlineOf(const ProtocolDriver& protocol) {
       {"threads", HasThreads(vocabulary)},
       {"servers", HasServerFaults(vocabulary)},
       {"object-store", HasObjectStore(vocabulary.roles)},
+      {"s3", std::ranges::any_of(vocabulary.roles,
+                                 [](const LayoutRole& role) {
+                                   return StoreHasFault(role.store, FaultKind::kStoreConflicts);
+                                 })},
       {"files", protocol.has_files()},
       {"wall-clock", protocol.has_wall_clock()},
       {"load", protocol.has_load()},

@@ -98,7 +98,7 @@ absl::Status CompleteSummary(HuntSummary& summary, const ProtocolRegistry& proto
   }
   if (summary.hunt.outline.has_value()) {
     const auto language = static_cast<NodeLanguage>(summary.hunt.outline->language);
-    SetLanguageOfNodes(std::min(language, NodeLanguage::kOther));
+    SetLanguageOfNodes(language > NodeLanguage::kRustLibrary ? NodeLanguage::kOther : language);
     return absl::OkStatus();
   }
   const auto protocol = protocols.Find(summary.hunt.protocol);

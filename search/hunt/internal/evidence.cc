@@ -25,6 +25,48 @@ const Tally* TallyNamed(const std::vector<NamedTally>& tallies, std::string_view
   return found == tallies.end() ? nullptr : &found->tally;
 }
 
+// Why a fault may have had no symptom, and what helps. Empty if only more runs do.
+std::string RemedyFor(FaultKind kind, const ProtocolOutline& outline) {
+  using enum FaultKind;
+  const std::string posix = outline.Has("binaries")
+                                ? R"("file_system": "posix" in the cluster file)"
+                                : "the posix file system";
+  switch (kind) {
+    case kFullDisk:
+      if (!outline.Has("binaries"))
+        return "no file grew, and nothing was synced, while the disk was full.";
+      return "no write got ENOSPC, or none to the server's log. On ext4, only a write that needs a "
+             "new 4 KiB block does: use "
+             "larger values, or " +
+             posix + ".";
+    case kShortWrites:
+      return "no write was cut. On ext4, only a write that crosses into a new 4 KiB block is: use "
+             "larger values, or " +
+             posix + ".";
+    case kGarbage:
+      return "no crash left a file longer than its data. That needs unsynced appends, and " +
+             posix + ".";
+    case kRot: return "no file had data when its node crashed.";
+    case kReadErrors: return "no file was read meanwhile. Most servers read only after a restart.";
+    case kSlowDisk:
+    case kSyncErrors:
+    case kHungDisk:
+    case kLastingHungDisk:
+      return "nothing was synced meanwhile. Check that the nodes sync their writes.";
+    case kResets:
+    case kFragments:
+    case kFullBuffers:
+    case kLostReplies: return "no TCP connection was affected. Check that the workload uses some.";
+    case kClockSetBack: return "no node read the wall clock meanwhile.";
+    case kStoreStaleLists: return "no list followed a put or delete meanwhile.";
+    case kStoreShortPages: return "no page had two keys meanwhile. Store more objects.";
+    case kStoreEmptyPages: return "nothing was listed meanwhile.";
+    case kStoreConflicts:
+      return "no conditional put overlapped another write of its key. Add a writer.";
+    default: return "";
+  }
+}
+
 class HuntCaveats {
  public:
   HuntCaveats(const HuntSummary& summary, const CommandOfSeed& replay_command,
@@ -279,6 +321,51 @@ class HuntCaveats {
     }
   }
 
+  void AddMissingSymptoms() {
+    std::vector<std::string> names;
+    std::map<std::string, std::vector<std::string>> by_remedy;
+    for (const RunNote& note : totals_.notes.Of(CaveatKind::kNoSymptom)) {
+      if (note.met > 0) continue;
+      const auto row = std::ranges::find(kFaultTable, note.subject, &FaultRow::name);
+      // A library has a journal of records, and no way to use the files that these faults are
+      // about.
+      if (NodesAreLibrary() && row != kFaultTable.end() && row->needs == FaultNeeds::kFiles)
+        continue;
+      names.push_back(note.subject);
+      const std::string remedy = row == kFaultTable.end() ? "" : RemedyFor(row->kind, outline_);
+      if (!remedy.empty()) by_remedy[remedy].push_back(note.subject);
+    }
+    std::vector<std::string> advice;
+    advice.reserve(by_remedy.size() + 1);
+    for (const auto& [remedy, faults] : by_remedy)
+      advice.push_back(absl::StrJoin(faults, ", ") + ": " + remedy);
+    std::ranges::sort(advice);
+    advice.emplace_back(
+        "Try more runs. If a fault cannot affect your system, add it to --no-faults.");
+    if (!names.empty()) Add(CaveatKind::kNoSymptom, {absl::StrJoin(names, ", ")}, advice);
+    for (const RunNote& note : totals_.notes.Of(CaveatKind::kNoFullConnection)) {
+      if (note.met > 0) continue;
+      Add(CaveatKind::kNoFullConnection, {},
+          {"Try more runs, larger values, or smaller SO_SNDBUF and SO_RCVBUF."});
+    }
+  }
+
+  // Only a protocol with an object store has these tallies.
+  void AddStoreFaultsThatAreOff() {
+    using enum FaultKind;
+    if (outline_.Has("s3")) return;  // then the user has switched them off
+    std::vector<std::string> off;
+    for (const FaultKind kind : {kStoreShortPages, kStoreEmptyPages, kStoreConflicts}) {
+      const std::string name(EnumName(kind));
+      if (TallyNamed(totals_.named.faults, name) != nullptr && !Had(kind) &&
+          std::ranges::count(summary_.state.possible_faults, name) == 0)
+        off.push_back(name);
+    }
+    if (off.empty()) return;
+    Add(CaveatKind::kStoreFaultsOff, {absl::StrJoin(off, ", ")},
+        {"Hunts inject them into ObjectStoreRole(\"store\", stampede::StoreKind::kS3)."});
+  }
+
   void AddChecksThatAreOff() {
     if (outline_.Has("binaries") || totals_.runs == 0) return;  // nothing was reported
     const auto has = [this](std::string_view name) {            // a part puts its name in front
@@ -381,8 +468,10 @@ std::vector<Caveat> CaveatsOfRuns(const HuntSummary& summary, const CommandOfSee
     caveats.AddChecksThatAreOff();
     caveats.AddGuarantees();
     caveats.AddUnwiped();
+    caveats.AddMissingSymptoms();
+    caveats.AddStoreFaultsThatAreOff();
   }
-  for (const std::string& name : NeverCameUp(summary.required(), totals.named))
+  for (const std::string& name : NeverCameUp(summary.required(), CoveredTotals(totals)))
     all.push_back(MakeCaveat(CaveatKind::kRequired, {name}));
   if (summary.was_interrupted()) all.push_back(MakeCaveat(CaveatKind::kInterrupted));
   return all;

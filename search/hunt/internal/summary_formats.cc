@@ -122,7 +122,7 @@ Json SummaryToJson(const HuntSummary& summary, const Verdict& verdict) {
   json["overview"] = ToJson(summary.overview());
   json["growth"] = ToJson(state.growth);
   json["made"] = RangesToJson(state.made);
-  json["never_reached"] = NeverCameUp(summary.required(), named);
+  json["never_reached"] = NeverCameUp(summary.required(), CoveredTotals(summary.state.counts));
   AddKeys(verdict, json);
   if (summary.is_stored()) AddDirectoryKeys(summary, json);
   return json;

@@ -72,10 +72,7 @@ TEST_P(MisbehavingTest, IsAFindingWithItsSeedAndItsStory) {
   EXPECT_THAT(one.out, HasSubstr("VIOLATION " + std::string(test.violation)));
   EXPECT_THAT(one.out, HasSubstr(std::string(test.says)));
   EXPECT_THAT(one.out, HasSubstr("replay "));
-  // A long scenario is only counted. How far a storm shrinks in its time depends on the machine.
-  const bool is_counted =
-      test.defect == "floods" && one.out.find("Its scenario has") != std::string::npos;
-  EXPECT_THAT(one.out, HasSubstr(is_counted ? "--whole prints it" : "scenario that fails like"));
+  EXPECT_THAT(one.out, HasSubstr("--whole prints it"));
 }
 
 TEST_P(MisbehavingTest, IsTheSameFindingOnTwoJobs) {

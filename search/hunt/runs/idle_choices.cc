@@ -21,6 +21,12 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
   const auto unless = [](bool possible, std::string_view why) {
     return std::string(possible ? "" : why);
   };
+  const auto store_has_it = [&] {
+    return shape.faults.RateOf(kind).has_value() ||
+           std::ranges::any_of(protocol.vocabulary().roles, [kind](const LayoutRole& role) {
+             return StoreHasFault(role.store, kind);
+           });
+  };
   const ClockBounds clocks = Narrower(shape.faults.clocks, shape.budget.clocks);
   if (!shape.faults.Allows(kind)) return "it is switched off";
   if (IsCut(kind)) return unless(shape.replicas + shape.clients > 1, "there is only one node");
@@ -32,8 +38,10 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
                   [kind](const SparedFaults& one) { return one.Has(kind); }))
     return "every role is exempt from it";
   switch (kind) {
-    case FaultKind::kDuplicate:
-    case FaultKind::kReorder: return unless(!shape.ordered, "the network is ordered");
+    case FaultKind::kDuplicate: return unless(!shape.ordered, "the network is ordered");
+    case FaultKind::kReorder:
+      return unless(!shape.ordered || HasObjectStore(protocol.vocabulary().roles),
+                    "the network is ordered");
     case FaultKind::kClockDrift:
     case FaultKind::kLastingDrift:
       return unless(clocks.drift_per_million > 0, "the maximum clock drift is 0");
@@ -59,10 +67,11 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
       if (!shape.budget.restarts) return BudgetAllows("no restart");
       return unless(kind != FaultKind::kRot || shape.budget.rots > 0, BudgetAllows("no rot"));
     case FaultKind::kStoreStaleLists:
-      return unless(shape.faults.RateOf(kind).has_value() ||
-                        std::ranges::count(protocol.vocabulary().roles, StoreKind::kStaleLists,
-                                           &LayoutRole::store) > 0,
-                    "the store's role does not have StoreKind::kStaleLists");
+      return unless(store_has_it(), "the store's role does not have StoreKind::kStaleLists");
+    case FaultKind::kStoreShortPages:
+    case FaultKind::kStoreEmptyPages:
+    case FaultKind::kStoreConflicts:
+      return unless(store_has_it(), "the store's role does not have StoreKind::kS3");
     case FaultKind::kSyncErrors:
       return unless(shape.syncs_fail,
                     internal::Hint("the nodes have no files, or do not declare kSyncsFail",

@@ -179,7 +179,7 @@ class ProcessHunt {
     }
     // Give runs that are nearly done a moment to finish. The program of a node dies with its job,
     // and a tool that measures it would write nothing.
-    const bool has_programs = internal::LanguageOfNodes() != internal::NodeLanguage::kCpp;
+    const bool has_programs = internal::NodesAreExternal();
     const bool is_measured = internal::CountsLines() || (has_programs && !stop_.load());
     const std::chrono::milliseconds patience(is_measured ? 10'000 : stop_.load() ? 50 : 100);
     const bool out_of_patience = stopped_at_.has_value() && Clock::now() - *stopped_at_ > patience;

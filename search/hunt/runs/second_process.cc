@@ -272,7 +272,7 @@ class RotatingPeer final : public DeterminismPeer {
 // Several only for a protocol that is compiled into this program. A later process would load any
 // other program again, which the user may have edited since the hunt began.
 int PeerProcessCount() {
-  return internal::LanguageOfNodes() == internal::NodeLanguage::kCpp ? 8 : 1;
+  return internal::NodesAreExternal() ? 1 : 8;
 }
 
 // --- The second process --------------------------------------------------------------------------

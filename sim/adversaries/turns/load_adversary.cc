@@ -5,8 +5,25 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/sim/engine/checked_run.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
+namespace {
+
+// Not a round number, so that a `slow-node` in a user's scenario is not taken for it.
+constexpr Duration kFloodDelay = Microseconds(49'999);
+
+}  // namespace
+
+// Only Maelstrom's programs have a load, and their hunts have no permanent faults.
+bool IsFloodControl(const FaultState& lasting, const Vocabulary& words) {
+  const std::vector<TimedFault> faults = FaultsIn(lasting);
+  return StepsAreOpaque(words) && !HasServerFaults(words) && !faults.empty() &&
+         std::ranges::all_of(faults, [](const TimedFault& fault) {
+           const auto* slow = std::get_if<fault::SlowNode>(&fault);
+           return slow != nullptr && slow->by == kFloodDelay;
+         });
+}
 
 void LoadAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   Reset(shape);
@@ -54,8 +71,7 @@ void LoadAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
 void LoadAdversary::OnHeal(const Healing& /*healing*/, FaultState& faults) {
   if (!until_healing_.has_value() || until_healing_->has_load != Performance::kLoadEndedEarly)
     return;
-  for (std::size_t slot = 0; slot < shape().replicas; ++slot)
-    faults.node(slot).slow = Milliseconds(50);
+  for (std::size_t slot = 0; slot < shape().replicas; ++slot) faults.node(slot).slow = kFloodDelay;
 }
 
 void LoadAdversary::Direct(CheckedRun& run) {
@@ -67,7 +83,7 @@ void LoadAdversary::Direct(CheckedRun& run) {
   if (run.any_world().now() < heals && !is_flooded) return run.Wait(heals);
   until_healing_ = Performance::Of(run);
   if (is_flooded) until_healing_->has_load = Performance::kLoadEndedEarly;
-  run.Do(HealAll{});
+  run.EndFaults();
 }
 
 }  // namespace stampede

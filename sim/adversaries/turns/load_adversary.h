@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 #include "stampede/core/enum_names.h"
 #include "stampede/sim/adversaries/partition_shapes.h"
@@ -29,6 +30,12 @@ struct Load {
   Spread spread = Spread::kConstant;
   Duration phase;  // how long a partition lasts on average, and the time between two; 0: none come
 };
+
+// If the nodes flood the network, the load ends early and all of them stay slow. A scenario records
+// that as permanent faults, but it is no fault that the user has asked for.
+bool IsFloodControl(const FaultState& lasting, const Vocabulary& words);
+inline constexpr std::string_view kFloodControlText =
+    "the nodes flood the network, so Stampede has ended the load and slows their messages";
 
 class LoadAdversary final : public WrappingAdversary {
  public:

@@ -102,7 +102,7 @@ void MarathonAdversary::Direct(CheckedRun& run) {
   const bool is_over =
       shape().clients == 0 || world.workload().operations() >= kOperations || world.now() >= *ends_;
   if (!is_over || shape().exact_events) return run.Wait(AnyWorld::kForever);
-  run.Do(HealAll{});
+  run.EndFaults();
 }
 
 }  // namespace stampede

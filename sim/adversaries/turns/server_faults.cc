@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/faults/hits.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
 
@@ -105,9 +106,51 @@ bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter coun
   return true;
 }
 
+void ServerFaults::BeginFilling(const AnyWorld& world, Duration then_lasts) {
+  internal::TakeBacklog();  // of earlier stops and runs
+  filling_ = {.first_step = world.steps(), .grew_at = world.now(), .then_lasts = then_lasts};
+}
+
+// Small messages take hundreds of requests to fill a connection. The stop waits until each other
+// server has filled one, since clients turn to those that have not. It gives up if the backlog has
+// stopped growing, or grows so slowly that it would take too many steps.
+void ServerFaults::FollowFilling(const AnyWorld& world) {
+  constexpr std::uint64_t kMaxSteps = 100'000;
+  constexpr std::uint64_t kStepsToJudge = 2'000;
+  constexpr std::int64_t kIdleTimeouts = 16;
+  const NodeId sender = world.latest_node();
+  if (const std::uint32_t fullness = internal::TakeBacklog();
+      fullness > 0 && !sender.is_client() && !filling_->full.Contains(sender)) {
+    filling_->fullness = std::max(filling_->fullness, fullness);
+    filling_->grew_at = world.now();
+    if (fullness == kMillion) filling_->full.Add(sender);
+  }
+  const bool is_full = filling_->full.size() + 1 >= shape_.replicas;
+  const bool is_hopeless = world.now() > filling_->grew_at + shape_.timeout * kIdleTimeouts ||
+                           world.steps() - filling_->first_step >
+                               kStepsToJudge + kMaxSteps * filling_->fullness / kMillion;
+  const bool is_episode = filling_->then_lasts != Duration();
+  if (is_episode && !is_hopeless) {  // a sender that blocks needs time to do harm
+    Time& until = episodes_.back().until;
+    until = std::max(until, filling_->grew_at + filling_->then_lasts);
+  }
+  if (!is_full && !is_hopeless && (!is_episode || IsActive(world.now()))) return;
+  filling_.reset();
+  if (is_episode) PlanNext(std::max(world.now(), episodes_.back().until));
+}
+
+bool ServerFaults::Extend(const AnyWorld& world) {
+  if (stops_early_.has_value()) BeginFilling(world, Duration());
+  if (!filling_.has_value()) return false;
+  kinds_.clear();
+  PlanNext(world.now());
+  return true;
+}
+
 void ServerFaults::Direct(CheckedRun& run, Counter count) {
-  if (!victim_.has_value()) return;
   AnyWorld& world = run.any_world();
+  if (filling_.has_value()) FollowFilling(world);
+  if (!victim_.has_value()) return;
   const std::int64_t timeout = shape_.timeout.microseconds();
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
   // Buffers take long to fill, and a lease may last many timeouts.
@@ -129,6 +172,11 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
       NeedsRestart(kind_) && world.IsWithinFaultModel(crash)) {
     world.ChooseLossOfFiles(crash);
     if (run.Do(CrashNode{crash.node, crash.loss, crash.down})) count(FaultKind::kRestart);
+  }
+  if (fills_buffers && !stops_early_.has_value() && draw.Flip("until full", kMillion / 4)) {
+    BeginFilling(world, length);
+    victim_.reset();
+    return due_.reset();
   }
   PlanNext(episodes_.back().until);
 }

@@ -24,6 +24,10 @@ class ServerFaults {
 
   bool empty() const { return kinds_.empty(); }
   bool IsActive(Time now) const { return !episodes_.empty() && now < episodes_.back().until; }
+  // Call it once, when the run is due to heal. Returns whether it must go on until a connection to
+  // a stopped node is full. No more episodes begin then.
+  bool Extend(const AnyWorld& world);
+  bool IsFillingBuffer() const { return filling_.has_value(); }
 
   // Call it in each step. Returns whether the step ends with `crash`.
   bool OnStep(const AnyWorld& world, CrashPoint& crash, Counter count);
@@ -40,7 +44,18 @@ class ServerFaults {
     bool fills_buffers = false;
   };
 
+  // A stop that lasts until a connection to its node is full.
+  struct Filling {
+    std::uint64_t first_step = 0;
+    Time grew_at;
+    std::uint32_t fullness = 0;  // per million, of the fullest connection
+    ReplicaSet full = {};        // the senders that have filled one
+    Duration then_lasts;         // for an episode; zero for the lasting stop
+  };
+
   void PlanNext(Time after);
+  void BeginFilling(const AnyWorld& world, Duration then_lasts);
+  void FollowFilling(const AnyWorld& world);
   std::optional<NodeId> VictimOfLasting(FaultKind kind) const;
 
   std::uint64_t key_;
@@ -52,6 +67,7 @@ class ServerFaults {
   // A lasting stop with full buffers begins before healing, since few messages follow that.
   std::optional<NodeId> stops_early_;
   Time stops_at_;
+  std::optional<Filling> filling_;
 
   // The next episode.
   std::uint64_t number_ = 0;

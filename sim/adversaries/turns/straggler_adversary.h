@@ -1,7 +1,8 @@
-// The strategy `stragglers`: one replica stalls at a request, while the others carry a full load
-// through several generations. Then the request lands, and clients go on. The classic fencing bug
-// needs that: a rival takes over and collects garbage, and the old write finds its slot free again
-// (SlateDB, issue 352 and pull request 1682).
+// The strategy `stragglers`, for fencing bugs. The busiest replica becomes a zombie: its peers no
+// longer hear it, so one of them takes over, but it keeps working. Meanwhile one call stalls, of
+// the zombie or of its rival. Then the call lands, and clients go on. In the classic bug the other
+// one has collected garbage by then, and the old write finds its slot free again (SlateDB, issue
+// 352 and pull request 1682).
 #ifndef STAMPEDE_SIM_ADVERSARIES_TURNS_STRAGGLER_ADVERSARY_H_
 #define STAMPEDE_SIM_ADVERSARIES_TURNS_STRAGGLER_ADVERSARY_H_
 
@@ -28,17 +29,20 @@ class StragglerAdversary final : public WrappingAdversary {
  private:
   enum class Stage : std::uint8_t { kNew, kWarm, kChoosing, kStalled, kReleased };
   enum class Stall : std::uint8_t {
-    kRetries,  // the request is held, with later messages of its type on its link
-    kSender,   // with all that its sender sends to replicas
+    kAttempt,  // one request or reply is held
+    kRetries,  // a request is held, with later messages of its type on its link
     kPause,    // the replica that has got a message is paused before it can act on it
   };
 
+  void ChooseZombie(const AnyWorld& world);
   bool Choose(const MessageName& message);
   void BeginStage(Stage stage, const AnyWorld& world);
 
   std::uint64_t key_ = 0;
   Stage stage_ = Stage::kNew;
-  Stall stall_ = Stall::kSender;
+  Stall stall_ = Stall::kAttempt;
+  bool is_in_zombies_group_ = false;  // the replica that stalls
+  std::optional<NodeId> zombie_;
   std::uint8_t wanted_type_ = 0;
   std::int64_t messages_left_ = 0;  // until any type will do
   std::optional<MessageName> request_;

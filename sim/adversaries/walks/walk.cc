@@ -36,6 +36,8 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
     if (role.leading && (!leader_.has_value() || role.term > roles_[leader_->index()].term))
       leader_ = id;
   }
+  answered_by_.assign(shape.clients, leader_);
+  writes_before_leader_ = world.workload().acknowledged_writes();
   circle_ = ReplicaSet::First(shape.replicas);
   world.network().ForEachInFlight(
       [this](const MessageName& message, bool held, std::uint64_t step) {
@@ -59,7 +61,7 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
       shape.exact_events && world.steps() > kUsualSteps &&
       world.network().held() + ready_.size() > kMaxWaitingPerReplica * roles_.size();
   if (world.steps() >= last_step_ || idle_ > kMostIdle || has_backlog) {
-    run.Do(HealAll{});
+    run.EndFaults();
   } else if (const std::optional<Leap> leap = std::exchange(leap_, std::nullopt)) {
     const TimerState& timer = world.timers().at(leap->timer.place);
     if (timer.set && timer.count == leap->count) Fire(leap->timer, leap->along, run);
@@ -76,10 +78,20 @@ void Walk::NoticeStep(const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   seen_steps_ = world.steps();
   idle_ = 0;
+  // A probe takes no steps from the walk's other phases.
+  if (kind_ != InvokeDrawn::Kind::kAny && free_steps_ > 0) {
+    --free_steps_;
+    ++last_step_;
+  }
   const NodeId node = world.latest_node();
   if (!node.is_client()) {
     NoticeProgress(world);
     const ReplicaSummary& role = world.roles()[node.index()];
+    if (role.leading && !roles_[node.index()].leading) {
+      writes_before_leader_ = world.workload().acknowledged_writes();
+      probe_writes_ = 0;
+      probed_.Clear();
+    }
     Reach(std::exchange(roles_[node.index()], role), role, node);
   }
   if (style_.order == WalkStyle::Order::kByMessage) {
@@ -237,6 +249,7 @@ bool Walk::Deliver(CheckedRun& run) {
     ready_.pop_back();
     heard_ = message.from;
     if (!run.Do(DeliverMessage{message})) continue;
+    if (message.to.is_client()) answered_by_[message.to.index()] = message.from;
     if (Flip(style_.overtaken)) ReviveOne(run.any_world(), &message);
     if (end_ == End::kDelivery) --left_;
     return true;

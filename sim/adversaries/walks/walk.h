@@ -115,6 +115,10 @@ class Walk {
   void PlanRace();
   bool IsRacing(NodeId node) const { return !node.is_client() && racing_.Contains(node); }
 
+  // Probes: walk_probes.cc.
+  bool BeginProbe(const AnyWorld& world);
+  bool InvokeProbe(CheckedRun& run);
+
   // Phases: walk_phases.cc.
   void BeginPhase(CheckedRun& run);
   void BeginSequel(const AnyWorld& world);
@@ -172,16 +176,24 @@ class Walk {
   ReplicaSet racing_;                        // in a race: the replicas that were asked
   std::vector<Sequel> sequels_;              // the next one first
 
+  // For probes. The last three are about `leader_`.
+  std::vector<std::optional<NodeId>> answered_by_;  // by client: the sender of its latest message
+  std::uint64_t writes_before_leader_ = 0;          // that were acknowledged
+  int probe_writes_ = 0;
+  ReplicaSet probed_;
+
   // The phase.
   std::uint64_t phase_key_ = 0;
   ReplicaSet circle_;
   Move move_{};
   bool is_made_ = true;
   End end_{};
-  std::int64_t left_ = 0;  // events of the kind `end_`
-  int timers_ = 0;         // that may still fire when no message is ready
-  NodeId mover_;           // the leader of kLead, the client of kAsk, the victim of kRestart
-  bool probes_ = false;    // the move is for a deposed leader
+  std::int64_t left_ = 0;     // events of the kind `end_`
+  int timers_ = 0;            // that may still fire when no message is ready
+  NodeId mover_;              // the leader of kLead, the client of kAsk, the victim of kRestart
+  bool probes_ = false;       // the move is for a deposed leader
+  InvokeDrawn::Kind kind_{};  // of a probe's operation
+  NodeId target_;             // of a probe
   std::optional<NodeId> favourite_;   // of a Sequel
   bool asking_ = false;               // `mover_` is taking the step in which it invokes
   ReplicaSet asked_;                  // by that step

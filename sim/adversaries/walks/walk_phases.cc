@@ -51,6 +51,8 @@ void Walk::BeginPhase(CheckedRun& run) {
   is_made_ = taken_up_ = probes_ = false;
   fired_.clear();
   favourite_.reset();
+  kind_ = InvokeDrawn::Kind::kAny;
+  if (shape_.clients > 0 && !style_.flows && BeginProbe(world)) return Revive(world);
   if (style_.duel && sequels_.empty() && leader_.has_value()) PlanTurnOfDuel(world);
   if (style_.race && sequels_.empty()) PlanRace();
   if (!sequels_.empty() && Flip(kFollowsPlan)) {
@@ -253,6 +255,7 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
 // its operation by a restart.
 void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.any_world();
+  if (kind_ != InvokeDrawn::Kind::kAny && InvokeProbe(run)) return;
   if (favourite_.has_value() && favourite_ == unanswered_) {
     mover_ = *std::exchange(unanswered_, std::nullopt);
     if (world.IsWaiting(mover_.index())) return static_cast<void>(FireNext(mover_, run));
@@ -277,7 +280,7 @@ bool Walk::Invoke(CheckedRun& run) {
   const AnyWorld& world = run.any_world();
   asked_.Clear();
   asking_ = true;
-  const bool invoked = run.Do(InvokeDrawn{mover_});
+  const bool invoked = run.Do(InvokeDrawn{mover_, kind_});
   asking_ = false;
   if (style_.race && asked_.size() == 1 && racing_.size() < 2) racing_ = racing_ | asked_;
   const bool is_sure =

@@ -131,7 +131,43 @@ def keeps_cut_record():
     journal(append, bytes(3000))  # ext4 cuts only a record that needs another block
 
 
-def replicates():
+def ignores_full_disk(padding=bytes(3000)):
+    """The broken one acknowledges a record that the disk has refused."""
+
+    def append(log, record):
+        size = os.fstat(log).st_size
+        try:
+            write_all(log, record)
+        except OSError:
+            os.ftruncate(log, size)
+            if not BROKEN:
+                raise
+        or_exit(os.fsync, log)
+
+    journal(append, padding)
+
+
+def ignores_full_disk_with_short_records():
+    ignores_full_disk(b"")
+
+
+def ignores_full_disk_with_a_status_file():
+    def write_status():
+        while True:
+            time.sleep(0.05)
+            with contextlib.suppress(OSError), open("status", "w") as status:
+                status.write("alive")
+
+    def append(log, record):
+        write_all(log, record)
+        or_exit(os.fsync, log)
+        if threading.active_count() == 1:
+            threading.Thread(target=write_status, daemon=True).start()
+
+    journal(append, b"")
+
+
+def replicates(copies=60):
     """Hands out ids, and sends each to all nodes. The broken one sends without a timeout."""
 
     def receive(listener):
@@ -148,9 +184,13 @@ def replicates():
                 with contextlib.suppress(OSError):
                     peer = peers.pop(host, None) or socket.create_connection((host, 7001), 0.03)
                     peer.setblocking(BROKEN)
-                    peer.sendall(line * 60)  # Linux takes at least 4 KiB
+                    peer.sendall(line * copies)  # Linux takes at least 4 KiB
                     peers[host] = peer
             client.sendall(line)
+
+
+def replicates_small_messages():
+    replicates(copies=1)
 
 
 def gives_up():

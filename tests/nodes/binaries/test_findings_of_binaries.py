@@ -24,7 +24,7 @@ def test_the_only_error_is_shown_and_all_lines_are_kept(tmp_path):
     (tmp_path / "lines").write_text("".join(line + "\n" for line in lines))
     said = hunt_of(tmp_path, "cat /project/lines; exit 7", "--no-shrink")
     assert "ERROR the lease is gone" in said
-    assert len(said[: said.index("\nFailing runs")].splitlines()) <= 60
+    assert len(said.splitlines()) <= 60
     kept = "".join(log.read_text() for log in tmp_path.glob("found/groups/*/story.r?.log"))
     assert [line for line in lines if f": {line}\n" not in kept] == []
 
@@ -50,7 +50,7 @@ def test_the_finding_of_a_new_project_is_a_write_a_crash_and_a_read(tmp_path):
     steps = json.loads(file.read_text())["steps"]
     assert len(steps) <= 5
     assert "#" not in json.dumps(steps)
-    assert "the crash lost the write" in said and "this new run" in said
+    assert "the crash lost the write" in said and "is a new run" in said
     assert "may show another bug" in json.loads(file.read_text())["why"]
     assert stampede("run", "--cluster=cluster.json", file, cwd=project)[0] == 0
 

@@ -23,6 +23,7 @@ CASES = {
     "half a write": ("restart,kill,full-buffers", "reader", "writes_at_once"),
     "retried sync": ("restart,sync-errors", "retries_sync", "counts"),
     "cut record": ("restart,full-disk", "keeps_cut_record", "counts"),
+    "ignored ENOSPC": ("restart,full-disk", "ignores_full_disk", "counts"),
     "hung disk": ("hung-disk", "acknowledges"),
     "power failure during a hang": ("hung-disk,restart", "stores", "counts"),
     "read error": ("restart,read-errors", "recovers"),
@@ -80,27 +81,53 @@ def test_a_hunt_catches_the_broken_server_and_not_its_twin(tmp_path, case):
     assert code == 0, said
 
 
-def replicated(folder, how):
+@pytest.mark.parametrize(
+    ("records", "code"), [("", 0), ("_with_short_records", 5), ("_with_a_status_file", 5)]
+)
+def test_a_full_disk_is_covered_only_if_it_refuses_a_write(tmp_path, records, code):
+    option = pair(tmp_path, ["ignores_full_disk" + records, "counts"], "correct")
+    got, said = hunt(option, "--faults=full-disk", "--require=full-disk", runs=8)
+    assert got == code and ("no write got ENOSPC" in said) == (code != 0), said
+
+
+def test_faults_that_an_idle_server_cannot_meet_are_not_covered(tmp_path):
+    kinds = "fragments full-disk garbage hung-disk read-errors resets short-writes slow-disk"
+    kinds += " sync-errors clock-set-back"
+    option = cluster(tmp_path, ["sleep", "9999"])
+    code, said = hunt(option, "--format=json", "--require=all", runs=100)
+    assert code == 5, said
+    summary = json.loads(said.splitlines()[0])["hunt"]
+    (caveat,) = [one for one in summary["not_checked"] if one["kind"] == "no-symptom"]
+    for kind in kinds.split():
+        assert summary["faults"][kind]["runs"] > 0, kind
+        assert kind in caveat["text"] and kind in summary["never_reached"], kind
+    assert not {"restart", "kill"} & set(summary["never_reached"])
+
+
+def replicated(folder, function, how):
     shutil.copy(SCRIPT, folder)
     client = ID_CLIENT.replace("  id=;", """  host=${REPLY##*'"host":"'} id=;""")
     (folder / "client.sh").write_text(client.replace("/node/", '/${host%%\\"*}/'))
-    command = ["python3", "-S", "/project/failures.py", "replicates", how, "", "7000"]
+    command = ["python3", "-S", "/project/failures.py", function, how, "", "7000"]
     keys = {"client": {"command": ["bash", "client.sh"]}, "workload": "unique-ids"}
     keys |= {"faults": {"crashes": 1}, "progress": "connected-majority", "timeout": "200ms"}
     return cluster(folder, command, {"count": 3, "ready": {"port": 7000}}, **keys)
 
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
-def test_a_hunt_catches_a_sender_that_a_stopped_peer_blocks(tmp_path, seed):
-    option = replicated(tmp_path, "broken")
+@pytest.mark.parametrize(("size", "quick_runs"), [("", 3), ("_small_messages", 1)])
+def test_a_hunt_catches_a_sender_that_a_stopped_peer_blocks(tmp_path, seed, size, quick_runs):
+    option = replicated(tmp_path, "replicates" + size, "broken")
 
     def is_expected(found):
         return found["invariant"] == "progress" and "is blocked in a write to" in str(found)
 
-    expect_finding("servers/blocked-sender", is_expected, option, runs=150, seed=seed)
+    expect_finding("servers/blocked-sender" + size, is_expected, option, runs=150, seed=seed)
     stops = ["--faults=stop,lasting-stop,full-buffers", "--fault-rate=lasting-stop=1"]
-    code, said = hunt(replicated(tmp_path, "correct"), *count(stops, []), runs=count(3, 150))
-    assert code == 0, said
+    option = replicated(tmp_path, "replicates" + size, "correct")
+    quick = count([*stops, "--repeat-every=0"] if size else stops, [])
+    code, said = hunt(option, *quick, runs=count(quick_runs, 150))
+    assert code == 0 and "No connection to a stopped server" not in said, said
 
 
 @pytest.mark.parametrize(

@@ -1,9 +1,11 @@
 """`stampede check` does not let a guess decide a verdict in silence."""
 
 import json
+import os
 import random
 import re
 import shlex
+import subprocess
 
 import pytest
 from test_check_logs import follow, readings
@@ -48,36 +50,124 @@ def write_log(file, calls, unit):
     return file.write_text("\n".join(map(json.dumps, events)))
 
 
+def reorder(file, name, order):
+    lines = file.read_text().splitlines()
+    header = 1 if file.suffix == ".csv" else 0
+    copy = file.with_stem(file.stem.replace("coarse", name))
+    copy.write_text("\n".join([*lines[:header], *order(lines[header:])]))
+
+
+def check_all(folder, *options):
+    command = [os.environ["STAMPEDE"], "check", folder, "--output=json", *options]
+    said = subprocess.run(command, capture_output=True, text=True).stdout  # without the errors
+    return {
+        re.search(r"\d+-\w+(?=\.\w+$)", one["file"])[0]: one
+        for one in map(json.loads, re.findall(r"^{.*", said, re.M))
+    }
+
+
 @pytest.mark.parametrize("suffix", [".csv", ".json", ".jsonl"])
 def test_coarse_times_neither_hide_a_violation_in_silence_nor_invent_one(tmp_path, suffix):
     draw, logs = random.Random(1), count(150, 3000)
     for number in range(logs):
         calls = calls_of_a_store(draw, stale=number % 2 * 0.3)
+        coarse = tmp_path / f"{number}-coarse{suffix}"
         write_log(tmp_path / f"{number}-fine{suffix}", calls, 1)
-        write_log(tmp_path / f"{number}-coarse{suffix}", calls, draw.choice([100, 1000, 5000]))
-    said = stampede("check", tmp_path, "--output=json")[1]
-    results = {
-        re.search(r"\d+-\w+(?=\.\w+$)", one["file"])[0]: one
-        for one in map(json.loads, re.findall(r"^{.*", said, re.M))
-    }
-    kept = warned = 0
+        write_log(coarse, calls, draw.choice([100, 1000, 5000]))
+        reorder(coarse, "reversed", reversed)
+        reorder(coarse, "sorted", sorted)
+    results = check_all(tmp_path)
+    declared = check_all(tmp_path, "--order=line")
+    undecided = warned = 0
     for number in range(logs):
         fine, coarse = results[f"{number}-fine"], results[f"{number}-coarse"]
+        for name in ["reversed", "sorted"]:
+            # Events of one process and time cannot be paired once their order is lost.
+            other = results[f"{number}-{name}"]
+            if "error" not in other or suffix != ".jsonl":
+                assert (other["verdict"] == "violation") == (coarse["verdict"] == "violation")
         if number % 2 == 0:
             assert fine["verdict"] == coarse["verdict"] == "ok", coarse
-        elif fine["verdict"] == "violation" and coarse["verdict"] == "violation":
-            kept += "depends on a tie" in str(coarse)
-        elif fine["verdict"] == "violation":
+            assert results[f"{number}-reversed"].get("verdict", "ok") == "ok"
+        elif coarse["verdict"] == "unknown":
+            assert "--order line" in str(coarse), coarse
+            assert declared[f"{number}-coarse"]["verdict"] == "violation"
+            undecided += 1
+        elif fine["verdict"] == "violation" and coarse["verdict"] == "ok":
             assert "decide this verdict" in str(coarse), coarse
             warned += 1
-    assert kept > 3 and warned > 3
+    # The times of events run backwards, unless there is only one client.
+    assert warned > 3 and undecided > (0 if suffix == ".jsonl" else 3)
+
+
+def write_events(folder, events):
+    names = "process", "type", "f", "value", "time"
+    file = folder / "log.jsonl"
+    file.write_text("\n".join(json.dumps(dict(zip(names, one, strict=True))) for one in events))
+    return file
+
+
+@pytest.mark.parametrize(
+    ("write", "read"),
+    [(("write", 1), ("read", None)), (("txn", [["append", "k", 1]]), ("txn", [["r", "k", []]]))],
+)
+def test_the_order_of_events_with_one_time_decides_no_violation(tmp_path, write, read):
+    events = [(0, "invoke", *write, 1), (0, "ok", *write, 2)]
+    events += [(1, "invoke", *read, 2), (1, "ok", *read, 3)]
+    if write[0] == "txn":
+        events += [(1, "invoke", *read, 4), (1, "ok", "txn", [["r", "k", [1]]], 5)]
+    file = write_events(tmp_path, events)
+    orders = [[], ["--order=line"], ["--order=time"]]
+    level = ["--consistency=strict-serializable"] if write[0] == "txn" else []
+    assert [stampede("check", file, *level, *order)[0] for order in orders] == [4, 1, 0]
+
+
+def test_a_violation_in_the_order_of_the_file_needs_the_other_check_to_finish(tmp_path):
+    draw, value, events = random.Random(1), 0, []
+    for time in [1, 2]:  # 90 calls overlap each time, and the file has them by client
+        calls = [(0, "write", value)]
+        for client in draw.sample(range(1, 90), 89):
+            kind, new = draw.choice(["read", "write", "cas"]), draw.randrange(40)
+            calls.append((client, kind, {"read": value, "write": new, "cas": [value, new]}[kind]))
+            value = value if kind == "read" else new
+        for client, *call in sorted(calls):
+            events += [(client, end, *call, time) for end in ["invoke", "ok"]]
+    file = write_events(tmp_path, events)
+    code, said = stampede("check", file, "--timeout=300ms")
+    assert code == 4 and "did not finish" in " ".join(said.split()), said
+    assert stampede("check", file, "--order=line")[0] == 1
+
+
+@pytest.mark.parametrize("level", ["linearizable", "sequential", "read-your-writes"])
+def test_one_check_follows_the_order_of_many_clients(tmp_path, level):
+    rows = ["client,op,key,value,start,end"]
+    rows += [f"{client},write,k{client},1,1,2" for client in range(100)]
+    for client in range(100):
+        rows += [f"{client},write,k{client},2,5,5"]
+        rows += [f"{client},read,k{client},{1 if client == 90 else 2},5,5"]
+    (tmp_path / "log.csv").write_text("\n".join(rows))
+    assert stampede("check", tmp_path / "log.csv", "--consistency", level)[0] == 4
+
+
+def test_a_folder_with_a_history_of_a_usual_name_has_no_other(tmp_path):
+    history = "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value %s}"
+    for test, value in [("a", "nil"), ("a/again", "nil"), ("b", "5")]:
+        (tmp_path / test / "n1").mkdir(parents=True)
+        (tmp_path / test / "history.edn").write_text(history % value)
+        for log in ["jepsen.log", "notes.txt", "n1/server.log"]:
+            (tmp_path / test / log).write_text("started\n")
+    code, said = stampede("check", tmp_path / "a")
+    assert code == 0 and "2 of 2 files" in said, said
+    code, said = stampede("check", ".", "--initial=null", cwd=tmp_path)
+    assert code == 1 and "2 of 3 files" in said, said
 
 
 def test_a_client_with_several_open_calls_keeps_its_ties(tmp_path):
     file = tmp_path / "log.csv"
     rows = "client,op,value,start,end\n1,write,1,1,2\n1,write,2,5,5\n1,read,1,5,5\n"
     file.write_text(rows)
-    assert stampede("check", file)[0] == 1 and stampede("check", file, "--order=time")[0] == 0
+    orders = [[], ["--order=line"], ["--order=time"]]
+    assert [stampede("check", file, *order)[0] for order in orders] == [4, 1, 0]
     file.write_text(rows + "1,read,2,6,9\n1,read,2,7,8\n")
     code, said = stampede("check", file)
     assert code == 0 and "ties decide" in said
@@ -86,7 +176,7 @@ def test_a_client_with_several_open_calls_keeps_its_ties(tmp_path):
 @pytest.mark.parametrize(
     ("rows", "warning", "code"),
     [
-        ("1,put,b,1,1,2 1,put,b,2,5,5 1,get,b,1,5,5", "depends on a tie", 1),
+        ("1,put,b,1,1,2 1,put,b,2,5,5 1,get,b,1,5,5", "depends on a tie", 0),
         ("1,put,b,1,1,2 1,put,b,2,4,5 2,get,b,1,5,5", "ties decide", 0),
         ("1,put,b,1,1,2 1,put,c,2,3,4 2,get,b,1,5,6", "part of the key", 1),
         ("1,put,b,1,1,2 1,put,b,2,2,4 2,get,b,2,5,6", "", 0),
@@ -98,6 +188,13 @@ def test_a_conversion_hides_no_guess(tmp_path, rows, warning, code):
     status, said = stampede("check", log, "--convert", converted)
     assert status == 0 and warning in said and bool(said.strip()) == bool(warning), said
     assert stampede("check", converted)[0] == code
+
+
+def test_a_conversion_keeps_a_declared_order(tmp_path):
+    log, converted = tmp_path / "log.csv", tmp_path / "log.jsonl"
+    log.write_text("client,op,value,start,end\n1,put,1,1,2\n1,put,2,5,5\n1,get,1,5,5\n")
+    assert stampede("check", log, "--order=line", "--convert", converted)[0] == 0
+    assert stampede("check", converted)[0] == 1
 
 
 def test_a_violation_says_if_a_part_of_the_key_may_move_it(tmp_path):

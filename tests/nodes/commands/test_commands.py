@@ -26,7 +26,7 @@ def run(*command, cwd, **variables):
 
 @pytest.fixture(scope="module")
 def finding(python_project):
-    code, said = hunt(NODE, *DEFECT, "--shrink-for", "20s", runs=100, cwd=python_project)
+    code, said = hunt(NODE, *DEFECT, "--shrink-for", "20s", "--whole", runs=100, cwd=python_project)
     assert code == 1, said
     scenario = re.search(r'\n    \{"version".*?\n\n', said, re.DOTALL)[0]
     (python_project / "found.json").write_text(scenario)

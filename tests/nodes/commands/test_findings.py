@@ -188,7 +188,7 @@ def test_a_node_of_a_layout_has_one_name(tmp_path):
     assert '"node":"r2","node_name":"store.r1"' in (tmp_path / "trace.jsonl").read_text()
 
 
-def test_a_long_finding_has_its_faults_and_its_scenario():
+def test_a_long_finding_has_its_faults_and_the_size_of_its_scenario():
     hunt = (
         "hunt",
         "vsr",
@@ -198,7 +198,7 @@ def test_a_long_finding_has_its_faults_and_its_scenario():
         "--jobs=1",
     )
     said = stampede(*hunt)[1]
-    assert '{"version"' in said and re.search(r"! +r\d +crashes", said), said
+    assert "Its scenario has" in said and re.search(r"! +r\d +crashes", said), said
 
 
 def test_a_stuck_run_of_gossip_has_few_actions_and_lines():
@@ -207,12 +207,13 @@ def test_a_stuck_run_of_gossip_has_few_actions_and_lines():
     code, said = stampede("hunt", *words, node=node)
     finding = said[said.index("VIOLATION") : said.index("Found by")]
     assert code == 1 and len(finding.splitlines()) <= 80, said
-    scenario = json.JSONDecoder().raw_decode(finding[finding.index('{"version"') :])[0]
+    whole = stampede("hunt", *words, "--whole", node=node)[1]
+    scenario = json.JSONDecoder().raw_decode(whole[whole.index('{"version"') :])[0]
     assert "delivery" not in scenario.get("network", {}) and len(scenario["steps"]) <= 9, said
 
 
 def test_a_walk_shows_early_timers_and_all_changes_of_its_last_step():
     said = stampede("replay", 6315769506026197127, "--defect=transfer-truncates-log")[1]
-    assert "early (clock jump: r2 +" in said and "clock-jump" not in said, said
-    last = " ".join(said[said.index("\n  x  120 ") :].partition("unchanged:")[0].split())
-    assert "log.size 1 -> 0" in last and "(+" not in last, said
+    assert "early (clock jump: c0" in said and "clock-jump" not in said, said
+    last = " ".join(said[said.index("\n  x   84 ") :].partition("unchanged:")[0].split())
+    assert "log.size 1 -> 0" in last and not re.search(r"\+\d+ field", last), said

@@ -494,7 +494,7 @@ def test_findings_of_planted_defects(tmp_path, protocol, defect, only_generic):
 
 def test_a_schedule_stays_short_and_within_a_bound_on_clock_jumps():
     def scenario(bound):
-        options = ["--defect=transfer-truncates-log", "--seed=2", "--shrink-runs=2000"]
+        options = ["--defect=transfer-truncates-log", "--seed=3", "--shrink-runs=2000"]
         said = stampede("hunt", "vsr", *options, "--clock-jump", bound, "--format=json")[1]
         return json.loads(said.splitlines()[0])["finding"]["scenario"]
 

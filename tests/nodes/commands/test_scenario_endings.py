@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 import pytest
 from test_step_effects import DONE, HEAL, PUT, SETTLE, SPLIT, run  # noqa: F401
 
-from conftest import count, stampede
+from conftest import count, python, stampede
 
 RANDOM = {"cluster": {"clients": 2}, "workload": {}, "random": {"steps": 5000}}
 # The protocol, its defect, and steps that used to pass with it.
@@ -102,6 +102,103 @@ def test_a_correct_protocol_passes_whatever_the_file_ends_with(tmp_path):
     pairs = [(one, results[name.replace(".ends.", ".stops.")]) for name, one in results.items()]
     assert [ends for ends, stops in pairs if stops["passed"] and not ends["passed"]] == []
     assert sum(ends["steps"] > stops["steps"] for ends, stops in pairs) > len(pairs) / 8
+
+
+WRITE, READ = {"invoke": {"type": "write", "value": 7}}, {"invoke": {"type": "read"}}
+
+
+def run_on_cell(folder, bug, files):
+    """Returns the failure, or None, of each file."""
+    folder.mkdir()
+    for number, keys in enumerate(files):
+        usual = {"version": 3, "protocol": "cell", "expect": "pass"}
+        (folder / f"{number}.json").write_text(json.dumps(usual | keys))
+    options = "--format=json", "--in-process", "--jobs=1"
+    said = stampede("run", folder, *options, node=python("cell.py", bug))[1]
+    results = {one["file"]: one for one in map(json.loads, re.findall(r"^{.*", said, re.M))}
+    return [results[f"{folder}/{number}.json"].get("failure") for number in range(len(files))]
+
+
+@pytest.mark.parametrize("bug", ["forgets", "ignores-reads", "lags"])
+def test_a_step_that_repairs_nothing_leaves_a_failing_file_failing(tmp_path, bug):
+    draw = random.Random(bug)
+
+    def steps():
+        faults = [{"crash": "r0", "for": "5ms"}, {"crash": "r2"}, {"run": "20ms"}]
+        start = [WRITE, DONE, *draw.sample(faults, draw.randint(0, 3)), {"run": "10ms"}]
+        ends = [[], [READ], [READ, {"run": "1us"}], [READ, DONE | {"within": "1s"}]]
+        return start + [SETTLE] * draw.randint(0, 1) + draw.choice(ends)
+
+    files = [{"steps": steps()} for _ in range(count(40, 400))]
+    failures = run_on_cell(tmp_path / "plain", bug, files)
+    failing = [file for file, failure in zip(files, failures, strict=True) if failure]
+    assert len(failing) >= len(files) / 8
+    longer = [
+        file | more
+        for file in failing
+        for more in [
+            {"steps": [*file["steps"], {"run": "1us"}]},
+            {"steps": [*file["steps"], {"run": "1s"}]},
+            {"steps": [*file["steps"], HEAL | {"optional": True}]},
+            {"random": {"seed": draw.randrange(99), "steps": 100, "faults": ["clock-drift"]}},
+        ]
+    ]
+    failures = run_on_cell(tmp_path / "longer", bug, longer)
+    assert [file for file, failure in zip(longer, failures, strict=True) if not failure] == []
+    assert not any(run_on_cell(tmp_path / "fixed", "", longer))
+
+
+def test_an_operation_after_settle_needs_a_response(tmp_path):
+    ends = [[{"run": "500ms"}], [DONE], [{"run": "1ms"}, {"check": "r0", "is": {}}]]
+    files = [{"steps": [WRITE, SETTLE, READ, *end]} for end in ends]
+    for failure in run_on_cell(tmp_path / "mute", "ignores-reads", files):
+        assert "progress was violated" in str(failure)
+    assert not any(run_on_cell(tmp_path / "fixed", "", files))
+
+
+def test_an_earlier_operation_without_a_response_gets_a_remark(tmp_path):
+    file = tmp_path / "file.json"
+    steps = [WRITE, SETTLE, READ, {"run": "100s"}, {"invoke": {"type": "write", "value": 8}}]
+    keys = {"version": 3, "protocol": "cell", "expect": "pass", "steps": steps}
+    file.write_text(json.dumps(keys))
+    for bug in ["ignores-reads", ""]:
+        code, said = stampede("run", file, node=python("cell.py", bug))
+        assert code == 0 and ("c0#2 got no response" in said) == bool(bug), said
+
+
+def test_crash_and_restart_take_lists(run):  # noqa: F811
+    def outcome(*steps):
+        result = run([PUT, DONE, *steps, SETTLE], protocol="raft")
+        assert result["passed"], result
+        return result["steps"]
+
+    down = [{"run": "100ms"}]
+    each = [{"crash": "r1"}, {"crash": "r2"}, *down, {"restart": "r1"}, {"restart": "r2"}]
+    both = [{"crash": ["r1", "r2"]}, *down, {"restart": ["r1", "r2"]}]
+    assert outcome(*both) == outcome(*each)
+    outcome({"crash": ["a follower", "the leader"], "for": "9ms"})
+    outcome(
+        {"name": "both", "at": "2s", "crash": ["r0", "r1"]},
+        {"after": "both", "plus": "1s", "restart": ["r0", "r1"]},
+    )
+    twice = [{"repeat": 2, "crash": ["r1", "r2"]}]
+    assert "repetition 2 failed: r1 is already down" in run(twice)["failure"]
+    for wrong in [{"crash": []}, {"crash": ["r0", "r1"], "in": "boot#1 r0"}, {"restart": [1]}]:
+        assert run([wrong])["code"] == 2
+
+
+def test_the_name_of_a_group_is_a_list_of_nodes(run):  # noqa: F811
+    steps = [{"crash": "worker"}, {"restart": "worker.r0"}, {"restart": ["worker.r1"]}]
+    assert run(steps, "--node", python("jobs.py"), protocol="jobs")["passed"]
+
+
+def test_an_expected_violation_names_an_invariant_or_a_claim(run):  # noqa: F811
+    for name in ["linearisability", "Linearizability"]:
+        result = run([PUT], expect={"violation": name})
+        assert result["code"] == 2 and "did you mean 'linearizability'" in result["error"], result
+    assert run([PUT], expect={"violation": "election safety"})["code"] == 2
+    for name in ["linearizability", "crash", "a claim that holds now"]:
+        assert run([PUT], expect={"violation": name})["code"] == 1
 
 
 def test_one_part_with_an_effect_is_enough(run):  # noqa: F811

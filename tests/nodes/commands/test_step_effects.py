@@ -326,7 +326,7 @@ def test_a_fault_of_a_binary_is_ineffective_exactly_if_no_call_changes(tmp_path)
 def test_binaries_get_the_settings_of_their_version(run, tmp_path):
     option, trace = cluster(tmp_path, ["sleep", "99"]), tmp_path / "t.jsonl"
     usual = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}}
-    for keys, kernel in (({}, 3), ({"version": 2}, 1), ({"options": {"kernel": 1}}, 1)):
+    for keys, kernel in (({}, 4), ({"version": 2}, 1), ({"options": {"kernel": 1}}, 1)):
         result = run([WAIT], option, "--trace", trace, **usual, **keys)
         assert f'"kernel":{kernel}' in trace.read_text()
         assert ("newer kernel" in str(result)) == (kernel == 1), result

@@ -25,7 +25,8 @@ def test_a_hunt_finds_the_race_in_the_library_of_the_system(tmp_path, seed):
     options = [build(tmp_path, "-l:libsqlite3.a", "-lm"), "--faults=stall"]
     run = expect_finding("sqlite/wal-reset", is_damage, *options, runs=2000, seed=seed)
     if seed == 1:
-        assert '"site": "sqlite3WalCheckpoint+' in hunt(*options, runs=f"{run}..{run + 1}")[1]
+        said = hunt(*options, "--whole", runs=f"{run}..{run + 1}")[1]
+        assert '"site": "sqlite3WalCheckpoint+' in said
 
 
 def test_the_fixed_library_is_clean(tmp_path):

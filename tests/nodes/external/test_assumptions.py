@@ -66,7 +66,9 @@ def assumptions(node, *options):
 )
 def test_a_hunt_that_follows_the_advice_passes(shrinking, kind, faults, advice, followed):
     node = python("assumes.py", kind)
-    assert advice in assumptions(node, "--faults", faults, *shrinking)
+    said = assumptions(node, "--faults", faults, *shrinking)
+    assert said.startswith("This run passes") and "but another run may not" in said
+    assert f"repeat the hunt with {advice}" in said
     assert hunt(node, "--replicas=3", "--faults", faults, *followed, runs=20)[0] != 1
 
 

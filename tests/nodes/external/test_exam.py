@@ -39,6 +39,8 @@ BUGS = [
     ("idle", "differs", "convergence", "agree only for a while", 30, CALM),
     ("idle", "flaps", "all-are-well", "does not stay true", 30, CALM),
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-in-another-field", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-and-reports-last", "durable-term", "starts again in term", 100, THREE),
     ("formats", "reads-only-the-previous", "exception", "format of the disk", 200, THREE),
 ]
 
@@ -85,6 +87,7 @@ def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_pat
         (["distinct-shards", "skips-known-values"], THREE),
         (["idle"], THREE),
         (["terms"], THREE),
+        (["terms", "greets-first"], THREE),
         (["formats"], THREE),
     ],
 )

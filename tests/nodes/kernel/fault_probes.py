@@ -123,4 +123,14 @@ def full_disk():
         print([outcome(os.write, file, bytes(size)) for _ in range(2)], os.fstat(file).st_size)
 
 
+def sync_on_full_disk():
+    """An append within the file's block succeeds, and so does its sync."""
+    file = os.open("log", os.O_CREAT | os.O_WRONLY)
+    os.write(file, b"first")
+    os.fsync(file)
+    print("written", flush=True)
+    sys.stdin.read(1) or time.sleep(1)
+    print(outcome(os.write, file, b"second"), outcome(os.fsync, file))
+
+
 globals()[sys.argv[1]]()

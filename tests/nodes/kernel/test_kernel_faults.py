@@ -1,4 +1,4 @@
-"""What kernel 3 does under faults agrees with Linux, and its verdicts do not mislead."""
+"""What the kernel does under faults agrees with Linux, and its verdicts do not mislead."""
 
 import json
 import re
@@ -24,15 +24,15 @@ def on_linux(*words, command=(sys.executable,), cwd=None):
     return subprocess.Popen([*command, PROBES, *words], text=True, cwd=cwd, **pipes)
 
 
-def expect_only_in_kernel_3(folder, text, functions, *steps):
+def expect_since_kernel(folder, text, functions, *steps, kernel=3):
     shutil.copy(PROBES, folder)
     roles = [
         {"name": name, "command": f"python3 -S /project/{PROBES.name} {function}; exec sleep 99"}
         for name, function in zip(["server", "caller"][-len(functions) :], functions, strict=True)
     ]
     run = [folder, cluster(folder, "", roles=roles), *steps, {"run": "4s"}]
-    assert printed(*run, replicas=len(roles), kernel=3) == text.splitlines()
-    assert printed(*run, replicas=len(roles), kernel=2) != text.splitlines()
+    assert printed(*run, replicas=len(roles), kernel=kernel) == text.splitlines()
+    assert printed(*run, replicas=len(roles), kernel=kernel - 1) != text.splitlines()
 
 
 def test_a_kill_resets_the_connections_that_linux_resets(tmp_path):
@@ -45,7 +45,7 @@ def test_a_kill_resets_the_connections_that_linux_resets(tmp_path):
         server.kill()
         text += peer.stdout.read()
     kill = {"at": "1s", "crash": "r0", "loss": "killed", "for": "2s"}
-    expect_only_in_kernel_3(tmp_path, text, ["victim", "witness"], kill)
+    expect_since_kernel(tmp_path, text, ["victim", "witness"], kill)
 
 
 def test_a_stop_interrupts_the_calls_that_linux_interrupts(tmp_path):
@@ -55,7 +55,7 @@ def test_a_stop_interrupts_the_calls_that_linux_interrupts(tmp_path):
             time.sleep(0.5)
             probe.send_signal(each)
         text += probe.communicate(timeout=100)[0]
-    expect_only_in_kernel_3(tmp_path, text, ["waits"], {"at": "0.5s", "stop": "r0", "for": "0.5s"})
+    expect_since_kernel(tmp_path, text, ["waits"], {"at": "0.5s", "stop": "r0", "for": "0.5s"})
 
 
 def test_ipv6_sockets_are_those_of_a_linux_without_ipv6_addresses(tmp_path):
@@ -63,21 +63,23 @@ def test_ipv6_sockets_are_those_of_a_linux_without_ipv6_addresses(tmp_path):
         pytest.skip("no network namespace")
     text = on_linux("dual_stack", command=[*ALONE, PREPARE, "sh"]).communicate()[0]
     assert "::ffff:" in text
-    expect_only_in_kernel_3(tmp_path, text, ["dual_stack"])
+    expect_since_kernel(tmp_path, text, ["dual_stack"])
 
 
-def test_a_full_disk_cuts_a_write_where_ext4_does(tmp_path):
+@pytest.mark.parametrize(("function", "kernel"), [("full_disk", 3), ("sync_on_full_disk", 4)])
+def test_a_full_disk_does_what_it_does_on_ext4(tmp_path, function, kernel):
     """The mount is private to the probe, and ends with it."""
     mount = "mkdir disk && /sbin/mkfs.ext4 -q -b 4096 -m 0 image 16M >&2 && mount image disk"
     alone = ["unshare", "-m", "sh", "-c", mount + ' && cd disk && exec "$@"', "sh", sys.executable]
-    with on_linux("full_disk", command=alone, cwd=tmp_path) as probe:
+    with on_linux(function, command=alone, cwd=tmp_path) as probe:
         if not (text := probe.stdout.readline()):
             pytest.skip("nothing may be mounted")
         for filler in "abc":
             target = f"of=/proc/{probe.pid}/cwd/{filler}"
             subprocess.run(["dd", "if=/dev/zero", target, "bs=4k", "count=5000", "conv=fsync"])
         text += probe.communicate("\n")[0]
-    expect_only_in_kernel_3(tmp_path, text, ["full_disk"], {"at": "0.5s", "full-disk": "r0"})
+    fills = {"at": "0.5s", "full-disk": "r0"}
+    expect_since_kernel(tmp_path, text, [function], fills, kernel=kernel)
 
 
 @pytest.mark.parametrize("file_system", ["posix", "ext4"])

@@ -58,6 +58,17 @@ def test_the_command_of_a_challenge_has_its_load(name):
     assert (hunt["faults"]["partition"]["runs"] == 1) == ("nemesis" in line)
 
 
+@pytest.mark.parametrize(
+    ("nodes", "same"),
+    [("--nodes n1", 1), ("--nodes=a,b,c", 3), ("--nodes n1 --node-count 2", 2)],
+)
+def test_a_list_of_nodes_gives_their_number(nodes, same):
+    def load(options):
+        return summary(f"broadcast --time-limit 2 {options}")["performance"]
+
+    assert load(nodes) == load(f"--node-count {same}")
+
+
 def test_the_time_limit_also_ends_the_hunt_and_later_runs_vary():
     code, said = stampede("test", "-w", "echo", "--bin", NODE, "--time-limit", 3, "--", "echo")
     assert code == 0 and "The run with your load" in said, said

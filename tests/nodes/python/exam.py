@@ -255,10 +255,25 @@ class Terms(Ticking):
         self.env.report(term=self.kept[0], leading=self.env.id == 0)
 
     def enter(self, term, tell):
+        if BUG == "greets-first":  # correct, since it is still in the old term
+            self.env.broadcast("Gossip")
         self.kept = (max(term, self.kept[0]),)
-        self.env.report(term=self.kept[0], leading=self.env.id == 0)
-        for act in (tell, self.keep) if BUG == "tells-first" else (self.keep, tell):
+        orders = {
+            "tells-first": (self.report, tell, self.keep),
+            "tells-first-and-reports-last": (tell, self.keep, self.report),
+            "tells-first-in-another-field": (
+                lambda: self.env.broadcast("Gossip", {"Vote": {"Round": self.kept[0]}}),
+                self.keep,
+                tell,
+                self.report,
+            ),
+            "greets-first": (self.keep, tell, self.report),
+        }
+        for act in orders.get(BUG, (self.report, self.keep, tell)):
             act()
+
+    def report(self):
+        self.env.report(term=self.kept[0], leading=self.env.id == 0)
 
     def tick(self):
         if self.env.id == 0 and self.kept[0] < 6:

@@ -117,4 +117,4 @@ def test_the_finding_repeats_and_shrinks(tmp_path):
     source = program_of_cases(start, {"a": "self.alive.add(self.env.id)"})
     (tmp_path / "node.py").write_text(source)
     code, said = hunt(python(tmp_path / "node.py"), "--defect", "a", "--shrink-for", "5s")
-    assert code == 1 and "scenario that fails like this" in said and "Base.alive" in said, said
+    assert code == 1 and "Its scenario has" in said and "Base.alive" in said, said

@@ -97,8 +97,7 @@ def is_shown(output: str, step: int, changes: set[str]) -> str:
     changed = " " + row.partition("unchanged:")[0]
     names = {name for path in changes for name in spellings(path) if not name.isdigit()}
     named = any(
-        re.search(rf" {re.escape(name)}(,|$|\.\S+ | )(?!\.\.\.(,|$| \())", changed)
-        for name in names
+        re.search(rf" {re.escape(name)}(,|$|\.\S+ | )(?!\.\.\.(,|$))", changed) for name in names
     )
     return "shown" if named or not changes else "change missing"
 

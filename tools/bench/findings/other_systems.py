@@ -164,11 +164,8 @@ class Case:
         # All lines of a finding but the first are indented or empty.
         text = find(r"^(VIOLATION.*(?:\n+ .*)*)", (self.folder / "hunt.txt").read_text())
         (self.folder / "finding.txt").write_text(text + "\n")
-        # Only a long scenario, which the text leaves out, costs a second hunt.
-        if printed := re.search(r'^    \{"version"', text, re.MULTILINE):
-            scenario = json.JSONDecoder().raw_decode(text[printed.start() :].lstrip())[0]
-        else:
-            scenario = self.report("--runs", f"{run}..{run + 1}")["scenario"]
+        # The text leaves the scenario out, so it costs a second hunt.
+        scenario = self.report("--runs", f"{run}..{run + 1}")["scenario"]
         (self.folder / "scenario.json").write_text(json.dumps(scenario, indent=1) + "\n")
         return Row(
             run=run,

@@ -41,6 +41,7 @@ struct ClockPage {
   std::int64_t wall_ahead;  // of the uptime
   std::int64_t looks;       // that are left until the thread must yield
   std::int64_t pauses;      // the same for those instructions
+  std::int64_t has_read_wall;
 };
 
 enum class Order : int {

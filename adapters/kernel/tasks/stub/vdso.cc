@@ -17,6 +17,7 @@ std::int64_t Now(bool is_wall) {
   if (std::int64_t number = SYS_sched_yield; clocks.looks < 0)
     asm volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory");
   clocks.uptime = clocks.uptime + kNanosecondsOfALook;
+  if (is_wall) clocks.has_read_wall = 1;
   return clocks.uptime + (is_wall ? clocks.wall_ahead : 0);
 }
 

@@ -9,6 +9,7 @@
 #include "stampede/cli/internal/progress.h"
 #include "stampede/hunt/baseline/old_failures.h"
 #include "stampede/replay/internal/json_difference.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede {
 namespace {
@@ -198,9 +199,14 @@ std::vector<std::string> ShowBothVersions(const internal::BehaviorDifference& di
   for (const std::string& effect : effects) lines.push_back("  " + effect);
   if (const std::size_t more = difference.effects.size() - effects.size(); more > 0)
     lines.push_back("    and " + Counted(more, "more effect", "more effects"));
-  for (const FieldDifference& field : difference.fields)
-    lines.push_back(absl::StrCat(field.field, " was ", field.first, ", and is now ", field.second));
-  for (std::string& line : lines) line = OneLine(line);
+  const auto plain = [](const std::string& value) {
+    return ParseJson(value).ok() ? report::PlainValue(value) : value;  // it may be abridged
+  };
+  for (const FieldDifference& field : difference.fields) {
+    lines.push_back(absl::StrCat(field.field, " was ", plain(field.first), ", and is now ",
+                                 plain(field.second)));
+  }
+  for (std::string& line : lines) line = OneLine(difference.layout.WithNames(line));
   return lines;
 }
 

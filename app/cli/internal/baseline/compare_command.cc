@@ -15,6 +15,7 @@
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/replay/same_finding.h"
+#include "stampede/scenarios/internal/layout_json.h"
 
 namespace stampede {
 namespace {
@@ -168,8 +169,10 @@ class OneComparison {
     const std::vector<scenario::Step>& steps = group.scenario->steps;
     std::cout << "  Scenario, with " << Counted(group.scenario->replicas, "replica", "replicas")
               << ":\n";
-    for (std::size_t i = 0; i < steps.size() && steps.size() <= kMaxSteps; ++i)
-      std::cout << "    " << OneLine(ShowStepOf(steps[i], chosen_.protocol->vocabulary())) << "\n";
+    const std::vector<std::string> lines =
+        ShowStepsOf(*group.scenario, chosen_.protocol->vocabulary());
+    for (std::size_t i = 0; i < lines.size() && lines.size() <= kMaxSteps; ++i)
+      std::cout << "    " << OneLine(lines[i]) << "\n";
     if (steps.size() > kMaxSteps)
       std::cout << "    " << WithCommas(steps.size()) << " steps, in its file\n";
     std::cout << (group.has_check ? "  Its last step fails on the baseline. That step describes "

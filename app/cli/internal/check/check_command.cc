@@ -191,7 +191,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
       .OneOf(AsStrings(EnumNames(FailedCas{})));
   command
       .Add("--order", options->order,
-           "Order events by their index, their time, or their position in the file. Default: "
+           "Order events by their index, their time, or their position in the file. For operations "
+           "with equal times, time lets them overlap, and line keeps each client's order. Default: "
            "depends on the format")
       .OneOf(AsStrings(EnumNames(HistoryOrder{})));
   command.AddFlag("--strict", options->read.strict,

@@ -1,5 +1,6 @@
 // Finds the histories that `stampede check` is given, and checks each under its possible readings.
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <filesystem>
 #include <iostream>
@@ -60,23 +61,37 @@ int SayThatItIsEmpty(const std::string& name) {
   return kUndecided;
 }
 
-// Whether the file holds no operations, or duplicates the history in another file of its folder.
-bool IsBeside(const fs::path& file, const std::set<std::string>& all) {
+// Jepsen and Maelstrom write a test's history three times, and the first of them is the best.
+constexpr std::array<std::string_view, 3> kUsualNames = {"history.edn", "history.txt",
+                                                         "jepsen.log"};
+
+// By folder: the best of the usual names that it has.
+std::map<fs::path, std::size_t> FindUsualHistories(const std::vector<std::string>& files) {
+  std::map<fs::path, std::size_t> usual;
+  for (const fs::path file : files) {
+    const auto rank = static_cast<std::size_t>(std::ranges::find(kUsualNames, NameOf(file)) -
+                                               kUsualNames.begin());
+    if (rank == kUsualNames.size()) continue;
+    std::size_t& best = usual.try_emplace(file.parent_path(), rank).first->second;
+    best = std::min(best, rank);
+  }
+  return usual;
+}
+
+// A folder that has a history by a usual name is the result of one test. Its other files, and those
+// below it, are logs, results, or copies of that history.
+bool IsBeside(const fs::path& file, const std::map<fs::path, std::size_t>& usual) {
   const std::string name = NameOf(file);
-  const auto has = [&](const char* other) {
-    for (const char* ending : {"", ".gz", ".zst"}) {
-      if (all.contains((file.parent_path() / (std::string(other) + ending)).string())) return true;
-    }
-    return false;
-  };
-  if (name == "results.edn" || name == "test.edn" || name.starts_with("watch")) return true;
-  if (name == "history.txt") return has("history.edn");
-  if (name == "jepsen.log") return has("history.edn") || has("history.txt");
-  return false;
+  if (const auto own = usual.find(file.parent_path()); own != usual.end())
+    return name != kUsualNames[own->second];
+  for (fs::path folder = file.parent_path(); folder.has_relative_path();) {
+    if (usual.contains(folder = folder.parent_path())) return true;
+  }
+  return name == "results.edn" || name == "test.edn" || name.starts_with("watch");
 }
 
 void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
-  const std::set<std::string> all(files.begin(), files.end());
+  const auto usual = FindUsualHistories(files);
   std::map<std::string, std::size_t> reports;  // maps a report's folder to its index in `inputs`
   for (const std::string& file : files) {
     const fs::path path(file);
@@ -85,7 +100,7 @@ void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
       const auto [known, added] = reports.emplace(folder, found.inputs.size());
       if (added) found.inputs.push_back({folder, {}, true});
       found.inputs[known->second].files.push_back(file);
-    } else if (IsBeside(path, all)) {
+    } else if (IsBeside(path, usual)) {
       found.passed_over.push_back(file);
     } else {
       found.inputs.push_back({file, {file}, true});
@@ -108,9 +123,8 @@ void AddOtherFiles(const std::string& folder, const std::vector<std::string>& fi
 }
 
 // Finds the histories that `paths` name. A folder stands for all files below it with the extension
-// of a history, compressed or not. Jepsen writes one history three times, so only the first that
-// exists of history.edn, history.txt and jepsen.log is used. Returns an error if there is no
-// history and a path could not be read.
+// of a history, compressed or not, but see IsBeside(). Returns an error if there is no history and
+// a path could not be read.
 absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& paths) {
   HistoryInputs found;
   for (const std::string& path : paths) {
@@ -176,6 +190,12 @@ void NameFiles(const InputText& all, CheckReport& report) {
   name(report.answered);
   name(report.invoked);
   for (SourceLine& line : report.conflict) name(line);
+  // The explanation of a violation has only numbers.
+  if (report.answered.number != 0) {
+    report.warnings.insert(
+        report.warnings.begin(),
+        "line " + std::to_string(report.answered.number) + " is " + report.answered.text);
+  }
 }
 
 // Makes one history of all that were found.
@@ -271,9 +291,10 @@ Checked CheckReading(const std::string& name, std::string_view text, const Check
 }
 
 // A converted file has neither times nor skipped columns, so its check cannot tell that a guess has
-// decided the verdict. This warns of such guesses, and returns the order of ties that `check` uses.
-std::optional<std::uint32_t> WarnOfGuesses(const std::string& name, std::string_view text,
-                                           const CheckOptions& options, ReadOptions read) {
+// decided the verdict. This warns of such guesses, and returns the reading that `check` reports, if
+// ties change that.
+std::optional<ReadOptions> WarnOfGuesses(const std::string& name, std::string_view text,
+                                         const CheckOptions& options, ReadOptions read) {
   CheckSettings settings = options.check;
   const auto end =
       std::chrono::steady_clock::now() + options.most_time.value_or(std::chrono::seconds(10));
@@ -292,10 +313,11 @@ std::optional<std::uint32_t> WarnOfGuesses(const std::string& name, std::string_
     warn("it was not decided whether equal times or skipped columns change the verdict");
   if (first->verdict != Verdict::kOk || options.read.order == HistoryOrder::kTime)
     return std::nullopt;
-  const internal::TieReading ties = internal::SettleTies(
-      read, first->file, settings.level == consistency::Level::kLinearizable, judge);
+  internal::TieReading ties = internal::SettleTies(
+      read, *first, settings.level == consistency::Level::kLinearizable, judge);
   if (!ties.note.empty()) warn(ties.note);
-  return ties.order;
+  if (ties.options.has_value()) ties.options->assumed.reset();
+  return ties.options;
 }
 
 int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
@@ -317,8 +339,12 @@ int ReportCheck(const std::string& name, const Checked& checked, const CheckOpti
   std::string page;
   bool is_empty = false;
   if (checked.transactions.has_value()) {
-    const IsolationReport report = {name, *checked.transactions, checked.anomalies,
-                                    IsolationLevelOf(options), options.check.verdict_only};
+    const IsolationReport report = {name,
+                                    *checked.transactions,
+                                    checked.anomalies,
+                                    IsolationLevelOf(options),
+                                    options.check.verdict_only,
+                                    checked.report.reached.is_of_ties};
     std::cout << (options.json() ? report.Json() + "\n"
                                  : report.Text(ColorOf(verdict, style), style.plain, brief));
     if (!options.page.empty()) page = report.Page();
@@ -377,8 +403,8 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
       return unreadable(absl::InvalidArgumentError(
           "--convert does not support histories whose isolation is checked"));
     if (recorded.ok() && (recorded->guesses.ties > 0 || !recorded->guesses.columns.empty())) {
-      read.tie_order = WarnOfGuesses(input.name, text, options, read);
-      if (read.tie_order.has_value()) recorded = ReadHistory(text, read);
+      if (const auto other = WarnOfGuesses(input.name, text, options, read))
+        recorded = ReadHistory(text, *other);
     }
     return recorded.ok() ? ConvertHistory(input.name, *recorded, options.convert)
                          : unreadable(recorded.status());
@@ -401,16 +427,22 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
     checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
   }
   if (!checked.judged.ok()) return unreadable(checked.judged.status());
-  // Transactions have their own rule for the sessions of clients.
-  if (checked.judged->verdict == Verdict::kOk && !checked.transactions.has_value() &&
+  // Transactions that pass have their own rule for the sessions of clients.
+  if ((!checked.transactions.has_value() || checked.judged->verdict == Verdict::kViolation) &&
       options.read.order != HistoryOrder::kTime) {
     const internal::TieReading ties = internal::SettleTies(
-        read, checked.judged->file, settings.level == consistency::Level::kLinearizable, judge);
-    if (!ties.note.empty()) inquiry.notes.push_back(ties.note);
-    read.tie_order = ties.order;
-    if (ties.order.has_value())
+        read, *checked.judged, settings.level == consistency::Level::kLinearizable, judge);
+    if (ties.options.has_value()) {
+      read = *ties.options;
       checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
-    if (!checked.judged.ok()) return unreadable(checked.judged.status());
+      if (!checked.judged.ok()) return unreadable(checked.judged.status());
+    }
+    if (!ties.note.empty()) inquiry.notes.push_back(ties.note);
+    if (ties.is_undecided) {
+      checked.judged->verdict = checked.report.finding.verdict = Verdict::kUnknown;
+      checked.report.keys.clear();
+      checked.report.reached.is_of_ties = true;
+    }
   }
   const bool has_parts =
       options.merge && !all->parts.empty() && !checked.judged->file.counts_elements;

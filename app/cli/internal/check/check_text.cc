@@ -61,19 +61,15 @@ std::string ShowKeys(const CheckReport& report) {
   return shown;
 }
 
+// The answers that the failing one contradicts.
 std::string ShowConflict(const CheckReport& report) {
-  if (report.conflict.empty()) return "";
-  if (report.conflict.size() == 1) {
-    return "  No order gives that answer, whatever the other answers were.\n";
+  std::vector<std::string> others;
+  for (const SourceLine& line : report.conflict) {
+    if (line.number != report.answered.number) others.push_back(std::to_string(line.number));
   }
-  std::string shown = "  No order gives all of these answers, whatever the other answers were:\n";
-  for (std::size_t i = 0; i < report.conflict.size() && i < kMostAnswers; ++i) {
-    shown += "    " + ShowLine(report.conflict[i], report);
-  }
-  if (report.conflict.size() > kMostAnswers) {
-    shown += "    and " + std::to_string(report.conflict.size() - kMostAnswers) + " more\n";
-  }
-  return shown;
+  if (others.empty()) return "";
+  return "  it contradicts " + std::string(PlaceWord(report.counts_elements)) +
+         (others.size() == 1 ? " " : "s ") + internal::ListOf(others, " and ", kMostAnswers) + "\n";
 }
 
 std::string ShowWarnings(const CheckReport& report) {
@@ -82,10 +78,25 @@ std::string ShowWarnings(const CheckReport& report) {
   return shown;
 }
 
+std::string ShowViolation(const CheckReport& report, bool brief) {
+  const std::optional<Explanation>& explanation = report.explanation;
+  std::string shown = "  no order explains " + ShowPlace(report.answered, report) + ": " +
+                      (explanation.has_value() ? internal::WithoutControls(explanation->headline)
+                                               : report.answered.text) +
+                      "\n" + ShowConflict(report);
+  if (!report.key.empty()) shown += "  key: " + Shortened(report.key, 40) + "\n";
+  if (!report.finding.exact) shown += "  an earlier violation is possible: it was not ruled out\n";
+  shown += ShowWarnings(report);
+  return brief || !explanation.has_value()
+             ? shown
+             : shown + DrawOperations(*explanation, std::string(PlaceWord(report.counts_elements)));
+}
+
 // Which limit ended the check, where, and what to try.
 std::string ShowReached(const CheckReport& report, const CheckSettings& settings) {
   const ReachedReport& reached = report.reached;
   std::string shown = "  undecided: ";
+  if (reached.is_of_ties) return shown + "the times are too coarse to tell\n";
   const bool linearizable = report.level == consistency::Level::kLinearizable;
   switch (reached.limit) {
     case HitLimit::kConfigurations:
@@ -129,7 +140,8 @@ std::string ShowLevel(const CheckReport& report, bool brief) {
   for (std::size_t i = 1; i < why.size(); ++i) shown += "    " + why[i] + "\n";
   shown += "  The lines:\n";
   for (const SourceLine& line : report.conflict) shown += "    " + ShowLine(line, report);
-  return shown + DrawOperations(*report.explanation);
+  return shown +
+         DrawOperations(*report.explanation, std::string(PlaceWord(report.counts_elements)));
 }
 
 std::string CommandFor(const ReadOptions& answered, const ReadOptions& given, std::string command) {
@@ -174,30 +186,10 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
   }
   if (report.verdict_only) return shown + ShowWarnings(report);
   if (!linearizable) return shown + ShowLevel(report, brief) + ShowWarnings(report);
-  if (finding.verdict == Verdict::kViolation) {
-    shown += "  no order explains " + ShowLine(report.answered, report);
-    shown += "  its operation was invoked in " + ShowLine(report.invoked, report);
-    if (!report.key.empty()) shown += "  key: " + Shortened(report.key, 40) + "\n";
-    shown += ShowConflict(report);
-    if (!finding.exact) {
-      shown += "  an earlier violation is possible: it was not ruled out\n";
-    }
-  }
-  shown += ShowWarnings(report);
-  if (brief) return shown;
-  if (report.explanation.has_value()) {
-    for (const std::string& sentence : report.explanation->why) shown += "  " + sentence + "\n";
-    shown += DrawOperations(*report.explanation);
-  }
-  if (finding.verdict == Verdict::kViolation) {
-    shown += report.last_explained.number == 0 ? "  Nothing came before it.\n"
-             : report.last_explained.number == report.answered.number
-                 ? "  The longest linearizable prefix ends just before that answer.\n"
-                 : "  The longest linearizable prefix ends with " +
-                       ShowPlace(report.last_explained, report) + ".\n";
-  }
-  const std::string keys = ShowKeys(report);
-  return keys.empty() ? shown : shown + "  The values could then have been:\n" + keys;
+  if (finding.verdict == Verdict::kViolation) return shown + ShowViolation(report, brief);
+  const std::string keys = brief ? "" : ShowKeys(report);
+  return shown + ShowWarnings(report) +
+         (keys.empty() ? "" : "  The values could then have been:\n" + keys);
 }
 
 std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,

@@ -18,7 +18,9 @@ isolation::Verdict VerdictOf(const isolation::Report& found, isolation::Level le
 std::string ShowSkippedReads(std::uint64_t reads);
 
 struct IsolationReport {
-  isolation::Verdict verdict() const { return VerdictOf(found, level); }
+  isolation::Verdict verdict() const {
+    return is_of_ties ? isolation::Verdict::kUnknown : VerdictOf(found, level);
+  }
   // The verdict stands between `color` and `plain`. With `brief`, a clean history takes one line.
   std::string Text(std::string_view color, std::string_view plain, bool brief) const;
   std::string Json() const;
@@ -29,6 +31,7 @@ struct IsolationReport {
   isolation::Report found;
   isolation::Level level;
   bool verdict_only = false;
+  bool is_of_ties = false;  // the order of equal times decides, and a warning says so
 };
 
 }  // namespace stampede

@@ -116,8 +116,8 @@ func main() {
 		Workload:      stampede.KV,
 		RepeatsValues: true,
 		Checks:        []stampede.Check{stampede.SameCommands, stampede.SameStates, stampede.Convergence},
-		// No request waits for another one.
-		Guarantees: []stampede.Guarantee{stampede.LoneRequests, stampede.EveryNodeResponds},
+		// Neither a request nor a backup that is behind waits for another request.
+		Guarantees: []stampede.Guarantee{stampede.LoneRequests, stampede.EveryNodeResponds, stampede.ConvergesWhenIdle},
 		Invariants: []stampede.Invariant[*node]{
 			{Name: "primary-is-ahead", What: "no backup has a longer log than the primary", Check: primaryIsAhead},
 		},

@@ -23,8 +23,11 @@
 
 // True if it stores its term and vote before it tells others of them, and node_status reports them.
 #define STAMPEDE_KEEPS_TERM false
+// With that, node_status is also called from inside stampede_send. False if both take one lock.
+#define STAMPEDE_STATUS_IS_REENTRANT true
 // Stricter checks (docs/node-reports.md), with commas. Raft has "monotonic-terms, stable-votes".
-#define STAMPEDE_GUARANTEES ""
+// Remove this one if your library repairs a node that is behind only when requests arrive.
+#define STAMPEDE_GUARANTEES "converges-when-idle"
 // Bugs that you can switch on, with commas, to see whether hunts find them.
 #define STAMPEDE_DEFECTS "planted-defect"
 

@@ -79,7 +79,8 @@ if __name__ == "__main__":
         workload="kv",
         repeats_values=True,
         checks=["same-commands", "same-states", "convergence"],
-        guarantees=["lone-requests", "every-node-responds"],  # no request waits for another one
+        # Neither a request nor a backup that is behind waits for another request.
+        guarantees=["lone-requests", "every-node-responds", "converges-when-idle"],
         invariants=[primary_is_ahead],
         faults=stampede.Faults(crashes=0),  # no failover, so every crashed node must restart
         progress="whole-network",

@@ -25,6 +25,8 @@ struct ProtocolName {
   static constexpr std::string_view kName = "protocol_name";
   static constexpr std::string_view kTitle = "a replicated log with a fixed primary";
   static constexpr auto kPrimary = stampede::NodeId::Replica(0);
+  // A replica that is behind catches up without a further request.
+  static constexpr stampede::Guarantees kGuarantees = {stampede::Guarantee::kConvergesWhenIdle};
 
   enum class Defect : std::uint8_t { kNone, kAppendsOverGap };
   friend constexpr auto EnumNames(Defect) {

@@ -31,6 +31,7 @@ export interface Run {
     timers: string[];
     marks: string[];
     faults: string[];
+    term: string; // what the nodes call Steps.term: term, view, ballot or round
   };
   // `from` is the first step after which it had checked something; 0: it never did.
   invariants: { name: string; claim: string; off: boolean; from: number }[];
@@ -130,6 +131,7 @@ export interface Messages {
   // run ended, 6 held when the run ended
   fate: number[];
   delay: number[]; // added by a fault; 0: none
+  key: string[]; // of a call; "" for other messages
   held: boolean[]; // was held for a while
   copy: boolean[]; // is a copy that a fault made
 }
@@ -151,7 +153,7 @@ export interface Moment {
   afterStep: number;
   kind: string; // crash, restart, clock-jump, heal, release, deliver, fire, ...
   node: number; // -1: none
-  text: string; // "clock of r1 jumps ahead by 50 ms"
+  text: string; // "r1 crashes, restarts after 50ms", in the words of the timeline
 }
 
 export interface Violation {
@@ -174,12 +176,10 @@ export interface Scenario {
   text: string; // the file
   steps: ScenarioStep[];
 }
+// Only the steps that have a note, and have taken effect.
 export interface ScenarioStep {
-  note?: string; // the author's note
-  text: string; // {"at": "250ms", "clock-jump": "r1", "by": "50ms"}
-  plain: string; // "At 250 ms the clock of r1 jumps ahead by 50 ms."
-  at: number; // when it took effect; -1: never
-  step: number; // the run's step at which to show it; 0: none
+  note: string;
+  step: number; // the run's step at which to show it
   fault: boolean; // it injects a fault or a crash
 }
 

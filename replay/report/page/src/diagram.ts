@@ -152,7 +152,7 @@ export class Diagram {
       return head;
     });
     const time = h('div', {class: 'head time'}, 'time');
-    const notes = h('div', {class: 'head notes'}, 'scenario');
+    const notes = h('div', {class: 'head notes'}, 'notes');
     this.heads.replaceChildren(time, ...(this.notes.length > 0 ? [notes] : []), ...named);
   }
 

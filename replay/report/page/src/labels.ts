@@ -227,6 +227,7 @@ function shortened(style: string, pieces: Piece[], room: number): Piece[] {
 function inputOf({model, texts, signs}: Drawing, step: number): Piece[] {
   const pieces: Piece[] = [];
   const input = model.run.steps.input[step - 1];
+  const message = model.run.steps.message[step - 1];
   if (signs.has(step)) pieces.push(['only', signs.get(step) === 'only' ? '\u2260 ' : '\u2248 ']);
   const told = model.told.get(step);
   if (told) return [...pieces, ['said', oneLine(told)]];
@@ -234,7 +235,7 @@ function inputOf({model, texts, signs}: Drawing, step: number): Piece[] {
   if (said) pieces.push(['said', oneLine(said)]);
   else if (input === 0) pieces.push(['quiet', 'boot']);
   else if (input === 3) pieces.push(['quiet', 'sync done']);
-  else pieces.push(['name', oneLine(shortName(model.name(step)))]);
+  else pieces.push(['name', oneLine(message >= 0 ? model.messageName(message) : shortName(model.name(step)))]);
   return pieces;
 }
 
@@ -251,7 +252,7 @@ function momentWishes(drawing: Drawing, part: number): Wish[] {
   const {lanes} = drawing;
   return drawing.momentsOf(part).map(({moment, y}) => {
     const [x, gap] = moment.node >= 0 ? [lanes.x(moment.node), BESIDE] : [lanes.left, 4];
-    return {style: 'label moment', wordings: [moment.text, moment.kind.replace('early-timer', 'fires early')], x, y, side: 1, gap};
+    return {style: 'label moment', wordings: [moment.text, moment.text.replace(/;.*| \(clock jump.*/, ''), moment.kind.replace('early-timer', 'fires early')], x, y, side: 1, gap};
   });
 }
 
@@ -290,7 +291,7 @@ function termWishes(drawing: Drawing, part: number): Wish[] {
       i = upper(bands.length, (j) => axis.yOfStep(bands[j].step) <= y);
       const {term, epoch} = bands[i - 1];
       if (before && before.term === term && before.epoch === epoch) continue;
-      wishes.push({style: 'label term', wordings: [`${epochs ? `epoch ${epoch} ` : ''}term ${term}`], x: lanes.x(node), y, side: -1, gap: BESIDE});
+      wishes.push({style: 'label term', wordings: [`${epochs ? `epoch ${epoch} ` : ''}${model.run.names.term} ${term}`], x: lanes.x(node), y, side: -1, gap: BESIDE});
     }
   }
   return wishes;
@@ -316,6 +317,9 @@ function messageWishes(drawing: Drawing, part: number): Wish[] {
       const words = messages.copy[message] ? 'duplicate' : model.manual ? 'late' : `${messages.held[message] ? 'held' : 'late'} ${time(model.late(message))}`;
       const [x, y] = drawing.end(message);
       late.push({style: 'label quiet', wordings: [words], x, y, side: -way, gap: 8, message});
+    } else if (messages.fate[message] !== 0 && messages.key[message] !== '') {
+      const [x, y] = drawing.end(message);
+      late.push({style: 'label lost', wordings: [`${model.messageName(message)} never arrives`], x, y, side: way, gap: 9, message});
     }
   }
   const lost = [...losses.values()].map((group): Wish => {
@@ -325,7 +329,7 @@ function messageWishes(drawing: Drawing, part: number): Wish[] {
     const [x, y] = drawing.end(message);
     const each = (words: (one: number) => string): string => [...new Set(group.map(words))].join(', ');
     const reasons = each((one) => LOSS[messages.fate[one]]);
-    const full = each((one) => `${shortName(messages.name[one])} ${LOSS[messages.fate[one]]}`);
+    const full = each((one) => `${model.messageName(one)} ${LOSS[messages.fate[one]]}`);
     const brief = group.length > 1 ? `${group.length} lost: ${reasons}` : reasons;
     return {style: 'label lost', wordings: group.length > 1 && full.length > 60 ? [brief] : [full, brief], x, y, side, gap: 9, message};
   });
@@ -340,5 +344,5 @@ function chosenWish(drawing: Drawing, message: number): Wish | null {
   const arrives = messages.fate[message] === 0;
   const x = arrives ? (drawing.lanes.x(messages.from[message]) + endX) / 2 : endX;
   const y = arrives ? (drawing.reach(message)[0] + endY) / 2 : endY;
-  return {style: 'label', wordings: [shortName(messages.name[message])], x, y, side: drawing.way(message), gap: 8, message};
+  return {style: 'label', wordings: [drawing.model.messageName(message)], x, y, side: drawing.way(message), gap: 8, message};
 }

@@ -152,7 +152,7 @@ export class Lanes {
   }
 }
 
-// --- Margin notes: each step of the scenario, as close as possible to where it took effect.
+// --- Margin notes: those of the scenario's author, as close as possible to where their steps took effect.
 
 export interface Note {
   text: string;
@@ -165,28 +165,16 @@ export interface Note {
 }
 
 export const NOTES_WIDTH = 176;
-// Scenario steps that need no note, because the diagram already shows them.
-const DRAWN = /^\{"(deliver|invoke|check|run|until|settle)"/;
 // As in the style sheet, where a note has the font of the diagram's text.
 const NOTE_LINE = 15;
 const NOTE_WIDTH = 158;
 const MAX_DRIFT = 2 * ROW; // between a note and its step
 
 export function notesOf(model: RunModel, axis: Axis): Note[] {
-  const steps = model.scenarioSteps();
-  const notes: Note[] = [];
-  let last = 1; // untimed scenario steps are placed in order, from this step on
-  const next = new Map<string, number>(); // by kind: index of the next moment
-  for (const one of steps) {
-    if (one.step <= 0 && one.at < 0) continue;
-    const untimed = one.at === 0 && one.step <= 1;
-    const step = untimed ? Math.max(done(model, one.text, next), last) : one.step > 0 ? one.step : Math.max(model.stepAt(one.at), 1);
-    const y = untimed || one.step > 0 ? axis.yOfStep(step) : axis.yOfTime(one.at);
-    last = step;
-    const drawn = !one.fault && DRAWN.test(one.text);
-    const text = [drawn ? '' : one.note ? one.plain.replace(/\.$/, '') : one.plain, one.note ?? ''].filter((part) => part !== '').join(': ');
-    if (text !== '') notes.push({text: oneLine(text), whole: oneLine(text), y, top: y, height: 0, step, fault: one.fault});
-  }
+  const notes = (model.run.scenario?.steps ?? []).map(({note, step, fault}): Note => {
+    const y = axis.yOfStep(step);
+    return {text: oneLine(note), whole: oneLine(note), y, top: y, height: 0, step, fault};
+  });
   notes.sort((a, b) => a.y - b.y);
   const font = Font.of('part', '', '');
   const height = (text: string): number => font.wrap(text, NOTE_WIDTH - 1).length * NOTE_LINE;
@@ -206,19 +194,6 @@ export function notesOf(model: RunModel, axis: Axis): Note[] {
     }
   }
   return shown;
-}
-
-// The run's step at which a scenario step took effect, or 0. Uses the next moment of the same kind,
-// because moments have the same order as the scenario's steps.
-function done(model: RunModel, text: string, next: Map<string, number>): number {
-  const kind = /^\{"([\w-]+)"/.exec(text)?.[1] ?? '';
-  const {moments} = model.run;
-  for (let i = next.get(kind) ?? 0; i < moments.length; ++i) {
-    if (moments[i].kind !== kind) continue;
-    next.set(kind, i + 1);
-    return kind === 'fire' || kind === 'invoke' ? moments[i].afterStep + 1 : moments[i].afterStep;
-  }
-  return 0;
 }
 
 // --- The layout that stays fixed during scrolling: all positions, and the messages that cross each

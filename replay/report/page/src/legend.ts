@@ -15,10 +15,10 @@ function line(name: string, ...more: SVGElement[]): SVGSVGElement {
   return sign(group);
 }
 
-export function legend(hasRoles: boolean): HTMLElement {
+export function legend(hasRoles: boolean, term: string): HTMLElement {
   const head = (): SVGElement => s('path', {class: 'head', d: 'M40 17l-8.5 1l2 -6.5z'});
   const roles: [SVGSVGElement, string][] = [
-    [sign(s('rect', {class: 'band term1', x: 13, y: 2, width: 18, height: 18})), 'leader (wide); colour: term'],
+    [sign(s('rect', {class: 'band term1', x: 13, y: 2, width: 18, height: 18})), `leader (wide); colour: ${term}`],
     [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#bars)', x: 17, y: 2, width: 9, height: 18})), 'not serving, or down'],
     [sign(s('rect', {class: 'band term1', x: 17, y: 2, width: 9, height: 18}), s('rect', {fill: 'url(#dots)', x: 17, y: 2, width: 9, height: 18})), 'recovers'],
   ];

@@ -1,6 +1,7 @@
 // A run with the indices that the views need: the messages of each step, the steps of each node.
 
-import type {Row, Run, ScenarioStep, Span} from './data';
+import type {Row, Run, Span} from './data';
+import {shortName} from './words';
 
 interface Band {
   step: number; // the band's first step
@@ -8,9 +9,6 @@ interface Band {
   term: number;
   role: number;
 }
-
-// How a random walk orders events. The diagram shows the results: late messages, duplicates and early timers.
-const MECHANICS = /"(hold|release|deliver|duplicate|clock-jump)": ?(?!\s*"sync )/;
 
 export const isOfStep = (row: Row): boolean => row.kind === 'step' || row.kind === 'operation' || row.kind === 'output';
 
@@ -152,12 +150,10 @@ export class RunModel {
     return this.manual ? this.overtaken.has(message) : this.late(message) > 0;
   }
 
-  // The steps of the scenario that are worth a note. A scenario without a title was recorded.
-  scenarioSteps(): ScenarioStep[] {
-    const {scenario} = this.run;
-    if (!scenario) return [];
-    const isWalk = scenario.title === '' && scenario.steps.some((step) => /"(deliver|release)":/.test(step.text));
-    return scenario.steps.filter((step) => !isWalk || step.note || !MECHANICS.test(step.text));
+  // "Prepare#3", or for a call "PutObject#3 data-1".
+  messageName(message: number): string {
+    const {name, key} = this.run.messages;
+    return `${shortName(name[message])} ${key[message]}`.trimEnd();
   }
 
   committedBy(step: number): string {

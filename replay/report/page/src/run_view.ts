@@ -188,7 +188,7 @@ export class RunView {
       h('span', {class: 'group', role: 'group', 'aria-label': 'Vertical axis'}, this.rowsButton, this.timeButton, ...this.zoomButtons),
       ...this.menus.map(({element}) => element),
       find,
-      legend(!this.model.ofBinaries),
+      legend(!this.model.ofBinaries, this.model.run.names.term),
     );
   }
 

@@ -21,7 +21,8 @@ export class Search {
     const {moments, violation} = model.run;
     for (const {step, event, state} of model.run.timeline.rows) add(step, [event, ...state].join(' '));
     for (const {afterStep, text} of moments) add(afterStep, text);
-    for (const {step, plain: text, note} of model.scenarioSteps()) add(step, `${text} ${note ?? ''}`);
+    for (const {step, note} of model.run.scenario?.steps ?? []) add(step, note);
+    model.run.messages.key.forEach((key, message) => key !== '' && add(model.run.messages.sentIn[message], key));
     if (violation) add(violation.step, [violation.claim, ...violation.details].join(' '));
   }
 

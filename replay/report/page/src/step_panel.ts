@@ -275,7 +275,7 @@ function replicaTable(model: RunModel, step: number, onStep: (step: number) => v
   const epochs = steps.epoch.some((epoch) => epoch !== 0);
   const stepper = model.nodeOf(step);
   const blamed = new Set(step === run.violation?.step ? run.violation.nodes : []);
-  const titles = ['', ...(epochs ? ['epoch'] : []), 'term', 'role', 'last entry', 'committed', 'since step'];
+  const titles = ['', ...(epochs ? ['epoch'] : []), model.run.names.term, 'role', 'last entry', 'committed', 'since step'];
   const rows = [];
   for (let node = 0; node < run.replicas; ++node) {
     const last = model.lastOf(node, step);

@@ -25,24 +25,34 @@ __thread char stampede_end_of_rust_data = 1;
 __thread char stampede_end_of_rust_zeros;
 }\n";
 
+/// The optional declarations: see `docs/libraries.md`.
+#[derive(Default)]
+pub struct Extras {
+    /// Such as `"batch=false|true"` or `"window=256|1|2"`. The first value is the default.
+    pub options: &'static [&'static str],
+    /// Such as `"compact"`, or `"add-node NODE"` for one that has a target.
+    pub actions: &'static [&'static str],
+}
+
 impl Config {
     pub fn compile(&self) {
-        if let Err(error) = self.try_compile() {
+        self.compile_with(Extras::default())
+    }
+
+    pub fn compile_with(&self, extras: Extras) {
+        if let Err(error) = self.try_compile(&extras) {
             eprintln!("stampede: {error}");
             process::exit(1);
         }
     }
 
-    fn try_compile(&self) -> Result<(), String> {
+    fn try_compile(&self, extras: &Extras) -> Result<(), String> {
         println!("cargo:rerun-if-changed=build.rs");
         println!("cargo:rerun-if-env-changed=CXX");
         println!("cargo:rerun-if-env-changed=PKG_CONFIG_PATH");
         let (target, host) = (variable("TARGET")?, variable("HOST")?);
         if target != host {
             return Err(format!("it was installed for {host}, not for {target}"));
-        }
-        if variable("CARGO_CFG_PANIC").as_deref() == Ok("abort") {
-            return Err("a panic becomes a finding only with panic = \"unwind\"".into());
         }
         let out = PathBuf::from(variable("OUT_DIR")?);
         write(&out.join("messages.rs"), &self.messages_enum()?)?;
@@ -52,7 +62,7 @@ impl Config {
         let compiler = env::var("CXX").unwrap_or_else(|_| "c++".into());
         let mut compiler = compiler.split_whitespace();
         let program = compiler.next().unwrap_or("c++");
-        for (name, text) in [("markers", MARKERS), ("main", &self.main_source()?)] {
+        for (name, text) in [("markers", MARKERS), ("main", &self.main_source(extras)?)] {
             let (source, object) = (
                 out.join(format!("{name}.cc")),
                 out.join(format!("{name}.o")),
@@ -91,7 +101,7 @@ impl Config {
         ))
     }
 
-    fn main_source(&self) -> Result<String, String> {
+    fn main_source(&self, extras: &Extras) -> Result<String, String> {
         let macros = [
             ("RUST", String::new()),
             ("NAME", format!("{:?}", variable("CARGO_PKG_NAME")?)),
@@ -104,6 +114,8 @@ impl Config {
             ("KEEPS_TERM", self.keeps_term.to_string()),
             ("GUARANTEES", format!("{:?}", self.guarantees.join(", "))),
             ("DEFECTS", format!("{:?}", self.defects.join(", "))),
+            ("OPTIONS", format!("{:?}", extras.options.join(", "))),
+            ("ACTIONS", format!("{:?}", extras.actions.join(", "))),
         ];
         let lines = macros.map(|(name, value)| format!("#define STAMPEDE_{name} {value}\n"));
         Ok(lines.concat() + "#include \"stampede/hosted/library/define_main.h\"\n")

@@ -2,9 +2,10 @@
 
 use crate::panics::{self, guard};
 use crate::{Node, Status};
-use std::ffi::{c_void, CString};
+use std::ffi::{c_void, CStr, CString};
 use std::os::raw::{c_char, c_int};
 use std::os::unix::ffi::OsStringExt;
+use std::sync::Mutex;
 use std::{process, ptr, slice, str};
 
 #[repr(C)]
@@ -55,11 +56,34 @@ struct Functions {
     free: unsafe extern "C" fn(*mut c_void),
 }
 
+#[repr(C)]
+struct OptionalFunctions {
+    read: unsafe extern "C" fn(*mut c_void, Bytes) -> bool,
+    act: unsafe extern "C" fn(*mut c_void, *const c_char, c_int) -> bool,
+}
+
+type Synced = unsafe extern "C" fn(*mut c_void, u64);
+/// `main` sets it, since only that knows the type of the nodes.
+pub static SYNCED: Mutex<Option<Synced>> = Mutex::new(None);
+
 extern "C" {
+    fn stampede_set_optional_functions(all: *const c_void);
     fn stampede_library_main(argc: c_int, argv: *mut *mut c_char, all: *const c_void) -> c_int;
     pub fn stampede_id() -> c_int;
     pub fn stampede_nodes() -> c_int;
     pub fn stampede_send(to: c_int, kind: c_int, data: *const u8, size: usize);
+    pub fn stampede_send_described(
+        to: c_int,
+        kind: c_int,
+        data: *const u8,
+        size: usize,
+        description: *const c_char,
+    );
+    pub fn stampede_option(name: *const c_char) -> i64;
+    pub fn stampede_sync(synced: Option<Synced>, token: u64);
+    pub fn stampede_serve_read(index: u64, data: *const u8, size: usize);
+    #[cfg(panic = "abort")]
+    pub fn stampede_abandon() -> !;
     pub fn stampede_store(data: *const u8, size: usize);
     pub fn stampede_clear_records();
     pub fn stampede_apply(index: u64, data: *const u8, size: usize);
@@ -98,6 +122,20 @@ unsafe extern "C" fn tick<N: Node>(node: *mut c_void) {
 unsafe extern "C" fn propose<N: Node>(node: *mut c_void, command: Bytes) -> bool {
     let command = str::from_utf8(command.as_slice());
     guard(|| (*node.cast::<N>()).propose(command.expect("commands are text"))).unwrap_or(true)
+}
+
+unsafe extern "C" fn read<N: Node>(node: *mut c_void, command: Bytes) -> bool {
+    let command = str::from_utf8(command.as_slice());
+    guard(|| (*node.cast::<N>()).read(command.expect("commands are text"))).unwrap_or(true)
+}
+
+unsafe extern "C" fn act<N: Node>(node: *mut c_void, name: *const c_char, target: c_int) -> bool {
+    let name = CStr::from_ptr(name).to_string_lossy();
+    guard(|| (*node.cast::<N>()).act(&name, target.try_into().ok())).unwrap_or(false)
+}
+
+unsafe extern "C" fn synced<N: Node>(node: *mut c_void, token: u64) {
+    guard(|| (*node.cast::<N>()).synced(token));
 }
 
 unsafe extern "C" fn status<N: Node>(node: *mut c_void, raw: &mut RawStatus) {
@@ -152,6 +190,12 @@ pub fn main<N: Node>() -> ! {
         status: status::<N>,
         free: free::<N>,
     };
+    let optional: *const OptionalFunctions = &OptionalFunctions {
+        read: read::<N>,
+        act: act::<N>,
+    };
+    unsafe { stampede_set_optional_functions(optional.cast()) }
+    *SYNCED.lock().expect("nothing has panicked yet") = Some(synced::<N>);
     let functions: *const Functions = &functions;
     process::exit(unsafe { stampede_library_main(argc, argv.as_mut_ptr(), functions.cast()) })
 }

@@ -22,6 +22,19 @@ pub trait Node {
     fn propose(&mut self, command: &str) -> bool;
     /// Called after each of the others.
     fn status(&self, status: &mut Status);
+
+    /// Takes a command that only reads. Call [`serve_read`] when the library allows it, or propose
+    /// the command. Returns false if the node refuses.
+    fn read(&mut self, command: &str) -> bool {
+        self.propose(command)
+    }
+    /// An operator asks this node for one of the actions in `build.rs`, which has a `target` if it
+    /// was declared with `NODE`. Returns whether the library has accepted it.
+    fn act(&mut self, action: &str, _target: Option<usize>) -> bool {
+        unimplemented!("build.rs declares the action {action}, so the node needs `fn act`")
+    }
+    /// The records before the call of [`sync`] with this token are durable.
+    fn synced(&mut self, _token: u64) {}
 }
 
 /// What a node reports: see `docs/node-reports.md`. Set what the library knows, and leave the rest.
@@ -70,6 +83,30 @@ pub fn send(to: usize, kind: impl Into<usize>, bytes: impl AsRef<[u8]>) {
     unsafe { ffi::stampede_send(to, kind, bytes.as_ptr(), bytes.len()) }
 }
 
+/// Like [`send`]. Findings, scenarios and `compare` see the description, which is text or a JSON
+/// object.
+pub fn send_described(
+    to: usize,
+    kind: impl Into<usize>,
+    bytes: impl AsRef<[u8]>,
+    description: impl ToString,
+) {
+    let (to, kind, bytes) = (ffi::int(to), ffi::int(kind.into()), bytes.as_ref());
+    let text = CString::new(description.to_string().replace('\0', "\\0")).unwrap_or_default();
+    unsafe { ffi::stampede_send_described(to, kind, bytes.as_ptr(), bytes.len(), text.as_ptr()) }
+}
+
+/// The value in this run of an option in `build.rs`. False is 0, and true is 1.
+pub fn option(name: &str) -> i64 {
+    let name = CString::new(name).unwrap_or_default();
+    unsafe { ffi::stampede_option(name.as_ptr()) }
+}
+
+/// Whether that value is not false or 0.
+pub fn is_on(name: &str) -> bool {
+    option(name) != 0
+}
+
 /// Appends a record to the node's journal. A crash keeps or loses the records of one call of a
 /// [`Node`] together, unless there is a send between them.
 pub fn store(record: impl AsRef<[u8]>) {
@@ -80,6 +117,19 @@ pub fn store(record: impl AsRef<[u8]>) {
 /// Empties the journal. Together with the records that follow, that replaces it atomically.
 pub fn clear_records() {
     unsafe { ffi::stampede_clear_records() }
+}
+
+/// Makes all records stored so far durable in the background: nothing waits for them any more.
+/// Calls [`Node::synced`] when they are, in the order of these calls.
+pub fn sync(token: u64) {
+    let synced = *ffi::SYNCED.lock().expect("nothing panics with the lock");
+    unsafe { ffi::stampede_sync(synced, token) }
+}
+
+/// Responds to a command of [`Node::read`] from this node's state, once that has reached `index`.
+pub fn serve_read(index: u64, command: impl AsRef<[u8]>) {
+    let command = command.as_ref();
+    unsafe { ffi::stampede_serve_read(index, command.as_ptr(), command.len()) }
 }
 
 /// Executes a committed command, and responds if this node has proposed it. Indexes must rise, from

@@ -36,9 +36,23 @@ pub fn install_hook() {
         for frame in stack().iter().take(4) {
             println!("panic in {frame}");
         }
-        let claim = format!("Rust does not panic at {place}: {text}");
-        CLAIM.with(|own| own.set(claim.replace('\n', "; ")));
+        report(format!("Rust does not panic at {place}: {text}").replace('\n', "; "));
     }));
+}
+
+#[cfg(panic = "unwind")]
+fn report(claim: String) {
+    CLAIM.with(|own| own.set(claim));
+}
+
+/// The process would end after the hook. So this leaves the node as a failed `assert` of C does,
+/// and its memory is never freed.
+#[cfg(panic = "abort")]
+fn report(claim: String) {
+    unsafe {
+        ffi::stampede_fail(claim.as_ptr(), claim.len());
+        ffi::stampede_abandon()
+    }
 }
 
 /// From the folder of the package on, so that findings are the same on each machine.
@@ -66,7 +80,10 @@ fn stack() -> Vec<String> {
         let function = pair[0].split_once(": ")?.1;
         let place = pair[1].strip_prefix("at ")?.rsplit_once(':')?.0;
         let is_of_rust = place.starts_with("/rustc/") || place.contains("/library/");
-        let is_ours = place.contains(env!("CARGO_MANIFEST_DIR"));
+        // A path below the working directory is printed as a relative one.
+        let is_ours = function.starts_with("stampede::")
+            || place.contains(env!("CARGO_MANIFEST_DIR"))
+            || place.contains("third_party/stampede/src/");
         (!is_of_rust && !is_ours).then(|| format!("{function}, {}", short_path(place)))
     });
     frames.collect()

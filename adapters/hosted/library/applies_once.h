@@ -1,0 +1,68 @@
+// The invariant `applies-once` of library projects.
+#ifndef STAMPEDE_HOSTED_LIBRARY_APPLIES_ONCE_H_
+#define STAMPEDE_HOSTED_LIBRARY_APPLIES_ONCE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "absl/container/flat_hash_map.h"
+#include "stampede/core/progress.h"
+#include "stampede/invariants/invariant.h"
+
+namespace stampede::hosted::internal {
+
+// A client repeats a request only after a node has refused it, and each command names its request.
+// So a command at two indexes is the library's doing. That is a caveat unless P guarantees
+// kAppliesOnce, because the network may duplicate a proposal that a follower forwards.
+template <class P>
+class AppliesOnce {
+ public:
+  static constexpr InvariantInfo kInfo = {
+      "applies-once", "a command that was proposed once is applied at one log index"};
+  static constexpr Scope kScope = Scope::kState;
+  static constexpr bool kIsShipped = true;
+
+  void SetDemand(const LivenessDemand& demand) {
+    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+  }
+  void Start(const Cluster<P>&) {
+    indexes_.clear();
+    has_applied_twice_ = false;
+  }
+  bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
+    return !seen.replica().executed.empty();
+  }
+  std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
+    for (const auto& [index, command] : seen.replica().executed) {
+      if (command.view().empty()) continue;
+      const std::uint64_t first =
+          indexes_.try_emplace(std::string(command.view()), index).first->second;
+      if (first == index) continue;
+      if (guarantees_.Has(Guarantee::kAppliesOnce)) {
+        return Violated(kInfo, seen,
+                        seen.node.ToString() + " applied " + Show(command) + " at log index " +
+                            std::to_string(index) + ", but it is also at " + std::to_string(first),
+                        {}, {"applied-twice", {seen.node}});
+      }
+      has_applied_twice_ = true;
+    }
+    return std::nullopt;
+  }
+  void AddGuaranteeUse(stampede::internal::GuaranteeUse& use) const {
+    if (!indexes_.empty()) use.Applies(Guarantee::kAppliesOnce, guarantees_);
+    use.has_applied_twice |= has_applied_twice_;
+  }
+  std::string Describe(const GhostState<P>&) const {
+    return std::to_string(indexes_.size()) + " different commands were applied";
+  }
+
+ private:
+  Guarantees guarantees_ = kGuaranteesOf<P>;
+  absl::flat_hash_map<std::string, std::uint64_t> indexes_;  // by command. Never iterated
+  bool has_applied_twice_ = false;
+};
+
+}  // namespace stampede::hosted::internal
+
+#endif  // STAMPEDE_HOSTED_LIBRARY_APPLIES_ONCE_H_
