@@ -92,8 +92,9 @@ RunChoices ChoicesOfFile(const scenario::Scenario& scenario) {
   }
   const internal::FaultStrengths faults = internal::FaultsOf(scenario);
   const auto has = [&faults](const char* name) { return faults.contains(name); };
-  if (std::ranges::none_of(
-          std::array{"drop", "hold", "delay", "cut", "pause", "slow-node", "slow-link"}, has)) {
+  if (std::ranges::none_of(std::array{"drop", "hold", "delay", "cut", "pause", "slow-node",
+                                      "slow-link", "lossy-link"},
+                           has)) {
     choices.profile.faults.SwitchOff({FaultKind::kHold});
   }
   return choices;

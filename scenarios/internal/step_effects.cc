@@ -14,7 +14,27 @@
 namespace stampede::internal {
 namespace {
 
-// Whether `faults` alone would have caused the hit.
+std::size_t LengthOfList(const scenario::Action& action) {
+  if (const auto* on = std::get_if<scenario::OnMessages>(&action)) return on->messages.size();
+  if (const auto* inject = std::get_if<scenario::Inject>(&action))
+    return SplitFault(inject->fault).size();
+  if (const auto* resume = std::get_if<scenario::Resume>(&action)) return resume->nodes.size();
+  const auto* heal = std::get_if<scenario::Heal>(&action);
+  return heal == nullptr || heal->links.empty() ? 1 : heal->links.size();
+}
+
+// Whether the action has an effect whenever it can be performed at all.
+bool AlwaysHasEffect(const scenario::Action& action) {
+  if (const auto* crash = std::get_if<scenario::Crash>(&action)) return !crash->input.has_value();
+  const auto is_one_of = [&]<class... T>(const T&...) {
+    return (std::holds_alternative<T>(action) || ...);
+  };
+  return is_one_of(scenario::Fire(), scenario::Restart(), scenario::Sync(), scenario::Clock(),
+                   scenario::Run(), scenario::Check(), scenario::CheckThat(), scenario::Never());
+}
+
+}  // namespace
+
 bool CausesHit(const FaultState& faults, const FaultHit& hit) {
   const std::size_t from = faults.slots().SlotOf(hit.node);
   const std::size_t to = faults.slots().SlotOf(hit.receiver);
@@ -36,27 +56,6 @@ bool CausesHit(const FaultState& faults, const FaultHit& hit) {
       });
   }
 }
-
-std::size_t LengthOfList(const scenario::Action& action) {
-  if (const auto* on = std::get_if<scenario::OnMessages>(&action)) return on->messages.size();
-  if (const auto* inject = std::get_if<scenario::Inject>(&action))
-    return SplitFault(inject->fault).size();
-  if (const auto* resume = std::get_if<scenario::Resume>(&action)) return resume->nodes.size();
-  const auto* heal = std::get_if<scenario::Heal>(&action);
-  return heal == nullptr || heal->links.empty() ? 1 : heal->links.size();
-}
-
-// Whether the action has an effect whenever it can be performed at all.
-bool AlwaysHasEffect(const scenario::Action& action) {
-  if (const auto* crash = std::get_if<scenario::Crash>(&action)) return !crash->input.has_value();
-  const auto is_one_of = [&]<class... T>(const T&...) {
-    return (std::holds_alternative<T>(action) || ...);
-  };
-  return is_one_of(scenario::Fire(), scenario::Restart(), scenario::Sync(), scenario::Clock(),
-                   scenario::Run(), scenario::Check(), scenario::CheckThat(), scenario::Never());
-}
-
-}  // namespace
 
 std::vector<TimedFault> SplitFault(const TimedFault& fault) {
   if (std::holds_alternative<fault::Partition>(fault)) return {fault};

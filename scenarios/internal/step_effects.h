@@ -20,6 +20,9 @@ namespace stampede::internal {
 // One fault for each node or link in the list of `fault`. A partition stays whole.
 std::vector<TimedFault> SplitFault(const TimedFault& fault);
 
+// Whether `faults` alone would have caused the hit.
+bool CausesHit(const FaultState& faults, const FaultHit& hit);
+
 // Does nothing until Start() is called, so that the runs of the shrinker do not pay for it.
 class StepEffects final : public FaultHitListener {
  public:
