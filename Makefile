@@ -257,6 +257,8 @@ bench: build
 	@tools/install-dependencies.sh nodes
 	tools/bench_binaries.sh build/release/cli/stampede
 	tools/bench_speed.sh build/release/cli/stampede
+	@cmake --build --preset release -j $(JOBS) --target bare_echo
+	tools/bench/echo.sh build/release/bench/bare_echo
 	for protocol in vsr raft; do \
 	  tools/bench/long_runs.sh 8 '2000 20000 200000' build/release/cli/stampede hunt $$protocol || exit; done
 	@$(MAKE) --no-print-directory bench-cluster
