@@ -1,5 +1,6 @@
 """`exam.py SYSTEM [BUG]`: small systems with bugs that show late, or after a long time."""
 
+import base64
 import sys
 import time
 
@@ -256,9 +257,19 @@ class Terms(Ticking):
 
     def enter(self, term, tell):
         if BUG == "greets-first":  # correct, since it is still in the old term
-            self.env.broadcast("Gossip")
+            self.env.broadcast("Gossip", {"Greeting": "hello"})
+        if BUG == "greets-first-in-base64":  # its report says that it is in the old term
+            self.report()
+            self.env.broadcast("Gossip", "SGVsbG8=")
         self.kept = (max(term, self.kept[0]),)
+        encoded = base64.b64encode(self.kept[0].to_bytes(8, "big")).decode()
         orders = {
+            "tells-first-in-base64": (
+                lambda: self.env.broadcast("Gossip", {"Vote": encoded}),
+                self.keep,
+                tell,
+                self.report,
+            ),
             "tells-first": (self.report, tell, self.keep),
             "tells-first-and-reports-last": (tell, self.keep, self.report),
             "tells-first-in-another-field": (
