@@ -160,6 +160,10 @@ def test_a_folder_with_a_history_of_a_usual_name_has_no_other(tmp_path):
     assert code == 0 and "2 of 2 files" in said, said
     code, said = stampede("check", ".", "--initial=null", cwd=tmp_path)
     assert code == 1 and "2 of 3 files" in said, said
+    for other in ["history-2.edn", "n1/old-history.edn"]:
+        (tmp_path / "a" / other).write_text(history % 5)
+    code, said = stampede("check", tmp_path / "a", "--initial=null")
+    assert code == 1 and "2 of 4 files" in said, said
 
 
 def test_a_client_with_several_open_calls_keeps_its_ties(tmp_path):

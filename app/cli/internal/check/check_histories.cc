@@ -79,9 +79,12 @@ std::map<fs::path, std::size_t> FindUsualHistories(const std::vector<std::string
 }
 
 // A folder that has a history by a usual name is the result of one test. Its other files, and those
-// below it, are logs, results, or copies of that history.
+// below it, are logs, results, or copies of that history, unless their name says that they are
+// histories too.
 bool IsBeside(const fs::path& file, const std::map<fs::path, std::size_t>& usual) {
   const std::string name = NameOf(file);
+  if (name.find("history") != std::string::npos && std::ranges::count(kUsualNames, name) == 0)
+    return false;
   if (const auto own = usual.find(file.parent_path()); own != usual.end())
     return name != kUsualNames[own->second];
   for (fs::path folder = file.parent_path(); folder.has_relative_path();) {
