@@ -43,7 +43,8 @@ bool LikelyFoundOlderFile(Guarantee guarantee) {
   // finishes-recovery was a default too. But an observer breaks it in every run, as a backup that
   // ignores clients breaks every-node-responds, whatever the file was saved for.
   using enum Guarantee;
-  return Guarantees{kMonotonicTerms, kStableVotes, kTermsRestartWithEpochs}.Has(guarantee);
+  return Guarantees{kMonotonicTerms, kStableVotes, kTermsRestartWithEpochs, kCommitsConverge}.Has(
+      guarantee);
 }
 
 Guarantees AsSet(std::span<const Guarantee> list) {

@@ -464,12 +464,11 @@ bool AnyWorld::EndSync(const Scheduled& event) {
   DiskQueue& disk = node.disk;
   if (!node.up || !disk.syncing || disk.sync_done != now_)
     return false;  // a crash has discarded it
+  const NodeFaults& faults = faults_.node(node.slot);
+  // Even if the sync returns: stored scenarios rely on it as the effect of their `full-disk` step.
+  if (faults.disk_full) ReportHit({FaultHit::kFullDisk, node.id});
   if (IsSyncBlocked(node)) {
-    const NodeFaults& faults = faults_.node(node.slot);
-    if (faults.disk_full && !nodes().SyncsOnFullDisk()) {
-      ReportHit({FaultHit::kFullDisk, node.id});
-      NoteSymptom(FaultHit::kNoSpace);
-    }
+    if (faults.disk_full && !nodes().SyncsOnFullDisk()) NoteSymptom(FaultHit::kNoSpace);
     for (const auto& [kind, is_on] : {std::pair(FaultHit::kHungDisk, faults.disk_hung),
                                       std::pair(FaultHit::kPause, faults.paused)}) {
       if (!is_on) continue;

@@ -323,6 +323,14 @@ def test_a_fault_of_a_binary_is_ineffective_exactly_if_no_call_changes(tmp_path)
             assert code == (calls == undisturbed) == is_idle, (kind, at, calls, undisturbed)
 
 
+def test_a_sync_on_a_full_disk_is_an_effect_as_in_earlier_releases(run, tmp_path):
+    appends = "while :; do echo x >>log; sync log; sleep 0.05; done"
+    option = cluster(tmp_path, ["bash", "-c", appends])
+    steps = [{"run": "200ms"}, {"full-disk": "r0", "for": "200ms"}, {"run": "300ms"}]
+    result = run(steps, option, protocol="t", cluster={"replicas": 1, "clients": 0})
+    assert "no effect" not in str(result), result
+
+
 def test_binaries_get_the_settings_of_their_version(run, tmp_path):
     option, trace = cluster(tmp_path, ["sleep", "99"]), tmp_path / "t.jsonl"
     usual = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}}

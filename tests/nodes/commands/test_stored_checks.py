@@ -87,6 +87,14 @@ def test_an_older_file_that_fails_only_with_a_guarantee_is_stale(tmp_path, node)
     assert not project.survives_pruning(node("falls"))
 
 
+def test_an_older_finding_of_unequal_commits_is_stale(tmp_path):
+    node = python("backups.py", "commits-converge")
+    project = Project(tmp_path, node, "--replicas=3", "--defect=counts-reads")
+    project.edit(lambda scenario: scenario.pop("guarantees"))
+    code, said = project.do(python("backups.py"), "run", project.test, "--search=none")
+    assert code == 4 and "only with the guarantee commits-converge" in said, said
+
+
 def test_an_older_file_is_also_searched_with_the_guarantee(tmp_path, node):
     project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
     project.edit(lambda scenario: scenario.pop("guarantees"))
