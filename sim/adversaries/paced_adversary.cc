@@ -57,8 +57,9 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   waits_until_.reset();
   patience_.reset();
   const bool is_cluster = IsCluster(shape);
+  // With a given number of steps, waiting for responses would use up those that faults should get.
   if (const std::uint64_t draw = SubKey(seed, "patience");
-      is_cluster && Chance(draw, kMillion / 8 * 7))
+      is_cluster && !shape.exact_events && Chance(draw, kMillion / 8 * 7))
     patience_ = shape.timeout * LogBetween(Mix(draw, 1), 2, 15);
   first_.reset();
   operator_.reset();

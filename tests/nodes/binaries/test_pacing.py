@@ -52,6 +52,11 @@ def test_faults_begin_after_a_response_and_pause_without_one(timelines):
     assert any(len(re.findall(RESPONSE, after)) > 1 for _, _, after in runs), runs
 
 
+def test_faults_do_not_wait_if_the_number_of_steps_is_given(timelines):
+    for said in timelines("--faults=drop", "--fault-rate=drop=1", "--events=100", seeds=4):
+        assert "is lost" in said and not re.search(RESPONSE, said), said
+
+
 def test_some_runs_end_with_a_restart_of_all_servers(timelines):
     both = re.compile(r"r0 +crashes.* after 100us\n(.* is lost.*\n)*.*r1 +crashes.* after 100us\n")
     assert 1 <= sum(bool(both.search(said)) for said in timelines("--faults=restart")) <= 8
