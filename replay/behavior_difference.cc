@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/internal/abridged_text.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_spans.h"
@@ -29,6 +30,9 @@ std::string InputTypeOf(const Json& step) {
 // A message with a description has this key. It shows a change that the description omits, and says
 // nothing if one of its fields has changed, which may be ignored.
 constexpr const char* kBytesDigest = "bytes_digest";
+// A step has this key if fields of its effects come from the user's bytes or description.
+constexpr const char* kHasDecodedBytes = "has_decoded_bytes";
+
 Json WithoutDigest(Json message) {
   message.erase(kBytesDigest);
   return message;
@@ -108,22 +112,30 @@ std::string WithExactNumbers(const std::string& json) {
   return exact;
 }
 
-// `name` is the key of `value`.
-void Decode(const std::string& name, const std::vector<std::string>& ignored, Json& value) {
+// The value of a hosted message or record that has no fields.
+bool WrapsBytes(const Json& value) {
+  return value.is_object() && value.size() == 1 && !StringAt(value, "bytes").empty();
+}
+
+// `name` is the key of `value`. Returns whether it has decoded something.
+bool Decode(const std::string& name, const std::vector<std::string>& ignored, Json& value) {
   if (value.is_string()) {
     const auto& text = value.get_ref<const std::string&>();
-    if (!text.starts_with('{')) return;
+    if (!text.starts_with('{')) return false;
     auto object = ParseJson(WithExactNumbers(BytesOf(text))).value_or(Json());
     if (object.is_object()) value = std::move(object);
-  } else if (value.is_structured()) {
-    const bool wraps_bytes = value.size() == 1 && !StringAt(value, "bytes").empty();
-    const auto names_bytes = [&](const std::string& part) {
-      return part == "bytes" || part == name + ".bytes";
-    };
-    if (wraps_bytes && std::ranges::any_of(ignored, names_bytes)) return;
-    for (const auto& part : value.items()) Decode(part.key(), ignored, part.value());
-    if (wraps_bytes && value.front().is_object()) value = Json(value.front());
+    return value.is_object();
   }
+  const bool wraps_bytes = WrapsBytes(value);
+  const auto names_bytes = [&](const std::string& part) {
+    return part == "bytes" || part == name + ".bytes";
+  };
+  if (!value.is_structured() || (wraps_bytes && std::ranges::any_of(ignored, names_bytes)))
+    return false;
+  bool has_decoded = value.contains(kBytesDigest);
+  for (const auto& part : value.items()) has_decoded |= Decode(part.key(), ignored, part.value());
+  if (wraps_bytes && value.front().is_object()) value = Json(value.front());
+  return has_decoded;
 }
 
 }  // namespace
@@ -133,13 +145,32 @@ std::string LineToCompare(const StepView& step) {
   Json shown = Json::array();
   for (std::size_t i = 0; i < step.effects.size(); ++i)
     shown.push_back(step.effects[i].kind == EffectKind::kSend ? Clipped(text.Answer(i), 400) : "");
+  abridged_text_has_digests = true;
   std::string line = step.TraceLine();
+  abridged_text_has_digests = false;
   return line.insert(line.size() - 1, ",\"shown\":" + JsonLine(shown));
 }
 
 void DecodeEffects(Json& step, const std::vector<std::string>& ignored) {
-  if (const auto effects = step.find("effects"); effects != step.end())
-    Decode("", ignored, *effects);
+  const auto effects = step.find("effects");
+  if (effects != step.end() && Decode("", ignored, *effects)) step[kHasDecodedBytes] = true;
+}
+
+void AbridgeAsEarlierReleases(Json& value) {
+  if (value.is_structured()) {
+    for (Json& part : value) AbridgeAsEarlierReleases(part);
+  }
+  if (!value.is_string()) return;
+  auto& text = value.get_ref<std::string&>();
+  for (std::size_t at = 0; (at = text.find(kDigestPrefix, at)) != std::string::npos;)
+    text.erase(at, std::min(text.find(']', at), text.size()) - at + 1);
+  if (!text.starts_with('{') || !ParseJson(BytesOf(text)).ok()) return;
+  std::size_t bytes = 0;
+  std::size_t end = 0;
+  for (std::size_t i = 0; i < text.size(); i += text.compare(i, 2, "\\x") == 0 ? 4U : 1U) {
+    if (bytes++ == kShownBytes) end = i;
+  }
+  if (end != 0) text = absl::StrCat(text.substr(0, end), "... ", bytes, " bytes");
 }
 
 struct StepComparer::Effect {
@@ -254,7 +285,7 @@ void StepComparer::CompareLoneKey(Side side, const std::string& owner, const std
   if (IsIgnored(name)) return;
   // A message may have had no field yet. An empty object within one is more likely a map.
   const bool may_be_struct = !other.empty() || owner.find('.') == std::string::npos;
-  const bool is_lost = is_in_write_ && side == kBefore;
+  const bool is_lost = compares_lost_keys_ && side == kBefore;
   if (may_be_struct && !is_lost && keys_[side].contains(name) &&
       !shapes_[side].contains(ShapeOf(owner, other)) &&
       !keys_[side == kBefore ? kAfter : kBefore].contains(name)) {
@@ -273,7 +304,12 @@ void StepComparer::CompareValues(const std::string& name, const Json& before, co
   const bool are_objects = before.is_object() && after.is_object();
   const bool are_other_types = are_objects && before.size() == 1 && after.size() == 1 &&
                                before.begin().key() != after.begin().key();
-  if (are_objects && !are_other_types) {
+  // If only one side has fields, those are not new: nothing would be left to compare.
+  if (are_objects && (WrapsBytes(before) || WrapsBytes(after)) &&
+      before.contains("bytes") != after.contains("bytes")) {
+    if (!IsIgnored(name + ".bytes"))
+      fields.push_back(ChangeOfField(name + ".bytes", before, after));
+  } else if (are_objects && !are_other_types) {
     for (const auto& [key, value] : before.items()) {
       if (key == kBytesDigest && WithoutDigest(before) != WithoutDigest(after)) continue;
       const auto other = after.find(key);
@@ -318,7 +354,7 @@ std::optional<BehaviorDifference> StepComparer::Compare(const Json& before, cons
     }
     const Effect& partner = old[*partners[i]];
     std::vector<FieldDifference> own;
-    is_in_write_ = now[i].verb == "write";
+    compares_lost_keys_ = now[i].verb == "write" || before.contains(kHasDecodedBytes);
     CompareValues(now[i].name(), *partner.content, *now[i].content, own);
     if (now[i].whole->contains("at_once") != partner.whole->contains("at_once"))
       own.push_back({"at_once", ShortJson(partner.whole->contains("at_once")),

@@ -44,6 +44,10 @@ std::string LineToCompare(const StepView& step);
 // messages and records of a library are compared by their fields. Bytes that `ignored` names stay.
 void DecodeEffects(Json& step, const std::vector<std::string>& ignored = {});
 
+// Gives this build's effects the form of a release whose lines lack the key "shown": that cut JSON
+// like other bytes, and added no digests.
+void AbridgeAsEarlierReleases(Json& value);
+
 // A difference at `step`, which is a step of a trace.
 BehaviorDifference DifferenceAt(const Json& step, std::string what);
 
@@ -61,7 +65,8 @@ class StepComparer {
 
   // JSON does not tell a struct from a map. So a key counts as a field that only one build has if
   // the other never writes it, and this one never writes the other's set of keys at that place, in
-  // all steps that were passed here. A field that is no longer written to disk is still compared.
+  // all steps that were passed here. A field is still compared if it is no longer written to disk,
+  // or is gone from a message's bytes.
   void Learn(Side side, const Json& step);
 
   // Whether the step has an ignored input, and only ignored effects.
@@ -93,7 +98,7 @@ class StepComparer {
   std::array<std::set<std::string>, 2> only_;
   std::set<std::string> used_;
   bool has_met_lone_key_ = false;
-  bool is_in_write_ = false;  // the values being compared go to disk
+  bool compares_lost_keys_ = false;  // the values go to disk, or come from the user's bytes
 };
 
 }  // namespace stampede::internal

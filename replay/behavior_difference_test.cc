@@ -75,6 +75,32 @@ TEST(StepComparer, ComparesBytesThatAreJsonByField) {
   EXPECT_TRUE(step["effects"][0]["send"]["Vote"]["bytes"].is_string());
 }
 
+std::string VoteWith(const Json& content) {
+  return JsonLine({{"send", {{"Vote", content}}}, {"to", "r0"}});
+}
+
+TEST(StepComparer, ExcusesNoChangeOfBytesAsAMissingField) {
+  const std::string plain = VoteWith({{"bytes", "\\x01"}});
+  const std::string json = VoteWith({{"bytes", R"({"voters":{"a":1,"b":1}})"}});
+  const std::string described = VoteWith({{"term", 1}, {"round", 1}, {"bytes_digest", "1f"}});
+  for (const std::string& other : {json, described}) {
+    EXPECT_EQ(WhatDiffers(StepComparer(), plain, other), "sends `Vote` with another `Vote.bytes`");
+    EXPECT_EQ(WhatDiffers(StepComparer(), other, plain), "sends `Vote` with another `Vote.bytes`");
+    EXPECT_EQ(WhatDiffers(StepComparer({"Vote.bytes"}), plain, other), "nothing");
+  }
+  EXPECT_EQ(WhatDiffers(StepComparer(), json, VoteWith({{"bytes", R"({"voters":{"a":1}})"}})),
+            "sends `Vote` with another `Vote.voters.b`");
+  EXPECT_EQ(WhatDiffers(StepComparer(), described, VoteWith({{"term", 1}, {"bytes_digest", "2e"}})),
+            "sends `Vote` with another `Vote.round`");
+}
+
+TEST(AbridgeAsEarlierReleases, CutsLongJsonAndRemovesDigests) {
+  const std::string start = R"({"a":"\xc3\xa9)" + std::string(232, 'x');
+  Json texts = {start + R"(yy"})", R"({"a":1})", "a... 300 bytes [digest 7]; b [digest 8]"};
+  AbridgeAsEarlierReleases(texts);
+  EXPECT_EQ(texts, Json({start + "... 244 bytes", R"({"a":1})", "a... 300 bytes; b"}));
+}
+
 TEST(StepComparer, IgnoresWholePartsOfNames) {
   const std::string other = R"({"send": {"Vote": {"term": 2, "log": [1]}}, "to": "r0"})";
   for (const char* name : {"term", "Vote", "Vote.term"})

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/core/internal/abridged_text.h"
 #include "stampede/core/internal/value_writer.h"
 #include "stampede/core/json.h"
 
@@ -36,13 +37,13 @@ void WriteJson(const Json& json, stampede::internal::ValueWriter& out) {
 }  // namespace
 
 std::string Bytes::AsData() const {
-  constexpr std::size_t kUsuallyShown = 240;
+  using stampede::internal::kShownBytes;
   // `compare` reads the fields of a JSON object from this text.
   const std::size_t most_shown =
-      view().size() > kUsuallyShown && view().starts_with('{') &&
+      view().size() > kShownBytes && view().starts_with('{') &&
               StructureIn(view().substr(0, view().find('\0'))).is_object()
           ? SIZE_MAX
-          : kUsuallyShown;
+          : kShownBytes;
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text;
   for (const char letter : view().substr(0, most_shown)) {
@@ -53,8 +54,9 @@ std::string Bytes::AsData() const {
       text += {'\\', 'x', kDigits[byte >> 4], kDigits[byte & 15]};
     }
   }
-  if (view().size() > most_shown) text += "... " + std::to_string(view().size()) + " bytes";
-  return text;
+  if (view().size() <= most_shown) return text;
+  return absl::StrCat(text, "... ", view().size(), " bytes",
+                      stampede::internal::DigestOfAbridged(payload_.digest()));
 }
 
 std::string Bytes::AsFields() const {

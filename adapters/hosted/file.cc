@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/fingerprint.h"
+#include "stampede/core/internal/abridged_text.h"
+
 namespace stampede::hosted {
 
 std::vector<std::string> File::Records() const {
@@ -40,7 +43,7 @@ std::string File::ToString() const {
   const std::uint64_t count = this->last() - first() + 1;
   if (count == 1) return "record " + std::to_string(this->last()) + ": " + last;
   return "records " + std::to_string(first()) + " to " + std::to_string(this->last()) +
-         ", the last one: " + last;
+         ", the last one: " + last + stampede::internal::DigestOfAbridged(Fingerprint(*this));
 }
 
 }  // namespace stampede::hosted

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
 #include "stampede/replay/internal/promise_watch.h"
@@ -191,6 +192,13 @@ void MarkAsFinding(const ProtocolDriver& protocol, const RunOutcome& run, Durati
   finding.max_jump = max_jump;
   if (run.guarantees.has_value()) failing.guarantees = run.guarantees;
   if (LimitsOfThisProcess().has_value()) failing.limits = LimitsToStore(run.violation->invariant);
+  // A library's default is only the value that its declaration happens to list first.
+  if (NodesAreLibrary()) {
+    Json options = ParseJson(protocol.usual_config()).value();
+    options.erase("defect");
+    options.update(ParseJson(failing.options).value_or(Json::object()));
+    failing.options = JsonLine(options);
+  }
 
   if (failing.flexible.has_value()) return;
   const Vocabulary vocabulary = protocol.vocabulary();

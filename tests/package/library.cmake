@@ -71,6 +71,10 @@ endif()
 
 # The stand-ins call rand() and iterate over a HashMap. A run must not depend on those before it, or on its process.
 expect(0 "\nNothing found\\." hunt --runs 1000 --seed 1 --repeat-every 1)
+expect(5 "never reached" hunt --runs 1 --seed 1 --require all)
+if(output MATCHES "read-errors|short-writes|garbage")
+  message(FATAL_ERROR "a library has no files, so no hunt can cover their faults: ${output}")
+endif()
 expect(1 "\nVIOLATION .*\\| appended c[0-9]#1 " hunt --seed 1 --defect sends-early)
 
 file(GLOB_RECURSE object ${work}/demo/*main*.o)
@@ -113,6 +117,18 @@ if(LANGUAGE STREQUAL c)
   replace(node.c ":2}" ":1}")
   run(${build})
   expect(1 "Ack.bytes_digest" ${compare})
+  # And one behind the bytes that a timeline shows, in a record that is not the last of its step.
+  file(READ ${work}/demo/node.c plain)
+  foreach(tail 1 2)
+    file(COPY_FILE ${work}/demo/${program} ${work}/demo/old)
+    file(WRITE ${work}/demo/node.c "${plain}")
+    replace(node.c "  stampede_store(" "  const char note[300] = {[299] = ${tail}};\n  stampede_store(note, sizeof(note));\n  stampede_store(")
+    replace(node.c "standin_load(" "if (records[i].size != 300) standin_load(")
+    run(${build})
+  endforeach()
+  expect(1 "writes with another" ${compare})
+  file(WRITE ${work}/demo/node.c "${plain}")
+  run(${build})
   expect(2 "STAMPEDE_LASTING_FAULTS" hunt --faults crash)
 
   # A command that is applied twice is a caveat without the guarantee.
@@ -138,8 +154,9 @@ else()
     }
     fn status(]])
   run(${build})
-  expect(1 "r2 is never poked.*default: limit=3.*action poke-r2" hunt --seed 1 --disable linearizability)
-  expect(1 "VIOLATION linearizability" hunt --seed 1 --set limit=9)
+  expect(1 "r2 is never poked.*options: limit=3.*action poke-r2" hunt --seed 1 --disable linearizability)
+  # A finding records an option that has its first value too.
+  expect(1 "VIOLATION linearizability.*options: limit=9" hunt --seed 1 --set limit=9)
   expect(1 "{hello}" hunt --seed 1 --set limit=9 --defect sends-early --disable linearizability)
 endif()
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/replay/same_finding.h"
 
@@ -29,7 +30,7 @@ absl::StatusOr<BuildPair> BuildPair::Start(const BuildSetup& setup, const Protoc
                                            std::vector<std::string> ignored) {
   BuildPair pair;
   pair.protocol_ = &protocol;
-  pair.options_ = setup.options;
+  pair.own_options_ = pair.options_ = setup.options;
   pair.ignored_ = std::move(ignored);
   auto baseline = BuildProcess::Start(setup.baseline);
   if (!baseline.ok()) return InFile("--baseline", baseline.status());
@@ -37,6 +38,13 @@ absl::StatusOr<BuildPair> BuildPair::Start(const BuildSetup& setup, const Protoc
   auto own = BuildProcess::Fork(setup.own, setup.baseline.stop);
   if (!own.ok()) return own.status();
   pair.own_ = *std::move(own);
+  if (!NodesAreLibrary()) return pair;
+  // The ticks of a library that an earlier release has built depend on its random numbers. So must
+  // ours, or every run would differ in its first tick.
+  const auto facts = pair.AskBoth({});
+  if (!facts.ok()) return facts.status();
+  if (!ParseJson((*facts)[0].facts.usual_config).value_or(Json()).contains("draws_tick_first"))
+    pair.own_options_ += " --set draws_tick_first=false";
   return pair;
 }
 
@@ -44,6 +52,7 @@ absl::StatusOr<std::array<BuildAnswer, 2>> BuildPair::AskBoth(BuildRequest reque
   request.protocol = std::string(protocol_->name());
   request.options = options_;
   baseline_->Send(request);
+  request.options = own_options_;
   auto after = own_->Ask(std::move(request));
   auto before = baseline_->Receive();
   if (!before.ok()) return InFile("--baseline", before.status());
@@ -53,7 +62,7 @@ absl::StatusOr<std::array<BuildAnswer, 2>> BuildPair::AskBoth(BuildRequest reque
 
 absl::StatusOr<BuildAnswer> BuildPair::Record(std::uint64_t seed, std::uint64_t until_step) {
   return own_->Ask({.protocol = std::string(protocol_->name()),
-                    .options = options_,
+                    .options = own_options_,
                     .seed_to_record = seed,
                     .until_step = until_step});
 }
@@ -71,7 +80,7 @@ absl::StatusOr<std::string> BuildPair::PlaceOfDivergence(std::uint64_t seed) {
     if (equal < request.until_step) break;
   }
   const auto answer = own_->Ask({.protocol = std::string(protocol_->name()),
-                                 .options = options_,
+                                 .options = own_options_,
                                  .seed_to_record = seed,
                                  .until_step = equal + 1,
                                  .lines_from = equal + 1});
@@ -124,11 +133,14 @@ absl::StatusOr<ComparedRun> BuildPair::CompareLines(const BuildRequest& request,
   }
   StepComparer comparer(ignored_);
   std::array<std::vector<Json>, 2> steps;
+  bool is_earlier_release = false;
   for (const StepComparer::Side side : {StepComparer::kBefore, StepComparer::kAfter}) {
     for (const std::string& line : (*answers)[side].lines) {
       auto step = ParseJson(line);
       if (!step.ok()) return step.status();
       step->erase("input");
+      is_earlier_release |= !step->contains("shown");
+      if (is_earlier_release && side == StepComparer::kAfter) AbridgeAsEarlierReleases(*step);
       DecodeEffects(*step, ignored_);
       if (is_whole_run) comparer.Learn(side, *step);
       if (!comparer.Skips(*step)) steps[side].push_back(*std::move(step));

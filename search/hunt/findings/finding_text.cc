@@ -89,7 +89,6 @@ void AddTimeline(const FindingReport& report, bool whole, const std::string& res
   }
 }
 
-// A scenario lists only the options that differ from their first value.
 void AddOptionsOfLibrary(const FindingReport& report, std::vector<TableLine>& out) {
   if (!internal::NodesAreLibrary()) return;
   const Json scenario = ParseJson(report.scenario).value_or(Json());
@@ -99,7 +98,7 @@ void AddOptionsOfLibrary(const FindingReport& report, std::vector<TableLine>& ou
     if (name != "draws_tick_first")
       absl::StrAppend(&options, options.empty() ? "" : ", ", name, "=", JsonLine(value));
   }
-  if (!options.empty()) out.push_back({"  options that differ from their default: " + options});
+  if (!options.empty()) out.push_back({"  options: " + options});
 }
 
 void AddScenario(const FindingReport& report, bool whole, std::vector<TableLine>& out) {
@@ -201,7 +200,8 @@ std::vector<std::string> CommandsOf(const FindingReport& report) {
       absl::StrReplaceAll(report.shrunk_command, {{" --shrunk", ""}}) == report.replay_command)
     origin = ", which you get without --shrunk";
   lines.push_back(absl::StrCat(
-      "Origin:      a run of ", report.outcome.steps, " steps",
+      "Origin:      a run of ", report.outcome.steps,
+      report.outcome.steps == 1 ? " step" : " steps",
       is_longer ? absl::StrCat(", which is shorter but has ", report.origin_actions, " actions")
                 : "",
       origin));

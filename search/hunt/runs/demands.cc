@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/strings/numbers.h"
+#include "stampede/core/internal/node_language.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
@@ -40,6 +41,8 @@ std::vector<std::string> PossibleFaults(const SeededRuns& runs) {
   std::vector<std::string> names;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
     const auto kind = static_cast<FaultKind>(i);
+    // A library has only a journal of records, which faults of files cannot reach.
+    if (internal::NodesAreLibrary() && IsOfFiles(kind)) continue;
     if (internal::WhyImpossible(kind, shapes, runs.protocol()).empty()) names.push_back(NameOf(i));
   }
   return names;
