@@ -130,6 +130,13 @@ def _sources() -> list[str]:
     return files
 
 
+def _paths_of_project(sources: list[str]) -> list[str]:
+    """Leaves out this package, which a baseline shares even if the repository has a copy of it."""
+    package = os.path.dirname(os.path.realpath(__file__)) + os.sep
+    paths = (os.path.realpath(file) for file in sources)
+    return [path for path in paths if path.isprintable() and not path.startswith(package)]
+
+
 def _build(sources: list[str]) -> str:
     """A checksum of the files."""
     checksum = 0
@@ -277,7 +284,7 @@ def serve(
         "versions": versions and dataclasses.asdict(versions),
         # A name that is not UTF-8 has no form in JSON.
         "sources": "STAMPEDE_TAKES_SOURCES" in os.environ
-        and [path for file in sources if (path := os.path.realpath(file)).isprintable()],
+        and _paths_of_project(sources),
     }
     hello |= {key: value for key, value in newer.items() if value}
     if own is not None:

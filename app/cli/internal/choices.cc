@@ -541,7 +541,10 @@ absl::StatusOr<ChosenRuns> OpenRunsOf(const Program& program, const ProtocolRegi
   const auto parsed = arguments.Parse(static_cast<int>(pointers.size()), pointers.data());
   if (!parsed.ok()) return parsed.status();
   if (!*parsed) return absl::InvalidArgumentError("they select no runs");
-  return defect.empty() ? choices.Open() : choices.OpenWithDefect(defect == "none" ? "" : defect);
+  if (defect.empty()) return choices.Open();
+  // For a file to start from, no defect means the file's own.
+  const bool has_file = std::ranges::count(words, "--from") > 0;
+  return choices.OpenWithDefect(defect == "none" && !has_file ? "" : defect);
 }
 
 void ShardOptions::AddTo(Subcommand& command) {

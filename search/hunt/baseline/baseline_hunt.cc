@@ -6,8 +6,10 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "stampede/hunt/baseline/failure_rates.h"
 #include "stampede/hunt/baseline/old_failures.h"
 
@@ -26,6 +28,22 @@ constexpr std::size_t kMaxExaminedRows = 10;
 // The hunt pauses after this many suspects, then after ten times as many, and so on.
 constexpr std::size_t kSuspectsOfFirstRound = 10;
 constexpr std::size_t kMaxSuspects = 1'000;  // of a round, and in memory for a row
+
+// A crash is named "KeyError: in FUNCTION: CODE". Returns what a rename leaves of that.
+std::string WithoutNames(const std::string& failure) {
+  constexpr std::string_view kBeforeFunction = ": in ";
+  const std::size_t place = failure.find(kBeforeFunction);
+  if (place == std::string::npos) return failure;
+  std::string rest = failure.substr(0, place);
+  bool is_in_name = false;
+  for (const char letter : failure.substr(place)) {
+    const auto byte = static_cast<unsigned char>(letter);
+    is_in_name =
+        letter == '_' || (is_in_name ? absl::ascii_isalnum(byte) : absl::ascii_isalpha(byte));
+    if (!is_in_name) rest += letter;
+  }
+  return rest;
+}
 
 // Keeps the failures of a hunt, and makes the experiments that decide the status of their rows.
 class RowJudge {
@@ -167,6 +185,7 @@ class RowJudge {
       Count(row, step);
       const bool is_old = !sample.next.has_value() || (may_examine && !RatesOf(row).HasRisen());
       row.status = is_old ? RowStatus::kOld : RowStatus::kCannotTell;
+      if (!is_old && RatesOf(row).HasMultiplied()) row.status = RowStatus::kNew;
     }
     if (row.status == RowStatus::kNew) row.doubtful.clear();
     return row.status == RowStatus::kOld ? std::nullopt : sample.next;
@@ -233,8 +252,11 @@ class RowJudge {
           if (failure.row == row.name) return true;
           // A crash at another line may be this one, until it is known to be another.
           const auto own = own_rows_.find(failure.row);
-          return own == own_rows_.end() ? failure.without_line == without_line
-                                        : own->second.contains(row.name);
+          if (own != own_rows_.end()) return own->second.contains(row.name);
+          // So may a crash that this build never shows, and that differs only in its names.
+          return failure.without_line == without_line ||
+                 (std::ranges::count(rows_, failure.row, &FailureRow::name) == 0 &&
+                  WithoutNames(failure.row) == WithoutNames(row.name));
         }));
     return true;
   }

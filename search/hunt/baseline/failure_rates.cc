@@ -23,6 +23,10 @@ bool FailureRates::HasRisen() const {
   return Likelihood(1) <= 0.1;
 }
 
+bool FailureRates::HasMultiplied() const {
+  return Likelihood(4) <= 0.01;
+}
+
 CountsSay WhatCountsSay(const FailureRates& rates, BaselineFails known) {
   // Harmless edits change the rate of an old bug too, but seldom double it.
   if (rates.Likelihood(2) <= 0.01) return CountsSay::kNew;

@@ -19,6 +19,9 @@ struct FailureRates {
   double Likelihood(double ratio) const;
   // Whether this build probably fails more often.
   bool HasRisen() const;
+  // Whether it fails so much more often that this outweighs a sample of failures that were all old.
+  // The search near each of those makes hundreds of runs, and so also meets a rare old bug.
+  bool HasMultiplied() const;
 };
 
 // What the baseline is known to fail, in any experiment.

@@ -144,6 +144,25 @@ def test_a_sample_does_not_excuse_a_rise():
     assert (code, row["status"]) == (4, "cannot-tell") and row["excused"] == row["examined"] > 0
 
 
+def test_a_rare_old_bug_does_not_excuse_a_frequent_one():
+    code, (row,) = verdict("A:0-80@1", "A:97-99@1")
+    assert (code, row["status"]) == (1, "new") and row["excused"] == row["examined"] > 0, row
+
+
+def test_a_rename_with_other_timing_is_not_new(tmp_path):
+    source = "import stampede\nclass Node(stampede.Node):\n    def on_start(self):\n"
+    source += "        self.env.set_timer('t', 0.01)\n        self.{0}, self.ticks = {{}}, 0\n"
+    source += "    def on_timer(self, timer):\n        self.ticks += 1\n"
+    source += "        self.env.set_timer('t', 0.01)\n        if self.ticks == {1}:\n"
+    source += "            self.{0}[0]\nstampede.serve(Node, name='t', timers=['t'])\n"
+    (tmp_path / "old.py").write_text(source.format("slots", 1))
+    (tmp_path / "new.py").write_text(source.format("table", 2))
+    baseline = f"{COMMAND} --node {shlex.quote(python(tmp_path / 'old.py'))}"
+    options = ["--runs=3", "--no-shrink", "--baseline", baseline]
+    code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
+    assert code == 4 and "Cannot tell" in said, said
+
+
 def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path):
     rules, old = "A:0-30@1", "A:30-60@1"
     expected = verdict(rules, old, "-o", tmp_path)
@@ -166,6 +185,16 @@ def test_an_interrupt_keeps_what_is_known_to_be_new():
         hunt.send_signal(signal.SIGINT)
         said = hunt.communicate()[0]
     assert hunt.returncode == 1 and "Interrupted." in said, said
+
+
+def test_rerun_can_turn_off_the_defect_of_a_start_file(tmp_path):
+    usual = ["--seed=1", "--jobs=1", "--runs=8"]
+    stampede("hunt", "vsr", "--defect=commit-without-quorum", *usual, "-o", tmp_path / "first")
+    (story,) = tmp_path.glob("first/groups/*/story.json")
+    assert stampede("hunt", story, *usual, "--no-shrink", "-o", tmp_path / "second")[0] == 1
+    for words, expected in ([], 1), (["--defect=none"], 0):
+        code, said = stampede("rerun", tmp_path / "second", "--no-shrink", *words)
+        assert code == expected, said
 
 
 def test_rerun_checks_the_fix_of_an_open_bug(tmp_path):
@@ -197,6 +226,17 @@ def test_a_baseline_must_not_load_the_sources_of_this_checkout(tmp_path, command
         options = {"node": "python3 node.py", "cwd": tmp_path / "new", "env": {"PYTHONPATH": own}}
         code, said = stampede(*words, **options)
         assert code == expected and ("of this checkout" in said) == (code == 2), said
+
+
+def test_both_builds_may_share_a_copy_of_our_package(tmp_path):
+    for version in "old", "new":
+        shutil.copytree(ROOT / "python", tmp_path / version / "vendor")
+        shutil.copy(HERE / "python/lottery.py", tmp_path / version / "node.py")
+    baseline = f"cd ../old && {COMMAND} --node 'python3 node.py'"
+    words = ["hunt", *DRAWS, "--runs=1", "--jobs=1", "--baseline", baseline]
+    env = {"PYTHONPATH": str(tmp_path / "new/vendor")}
+    code, said = stampede(*words, node="python3 node.py", cwd=tmp_path / "new", env=env)
+    assert code == 0, said
 
 
 def test_a_link_does_not_hide_the_sources_of_this_checkout(tmp_path):
