@@ -192,7 +192,10 @@ NamedTotals CoveredTotals(const NamedCounts& counts) {
 }
 
 std::uint64_t CoveredBy(const NamedCounts& counts) {
-  const NamedTotals named = CoveredTotals(counts);
+  return CoveredBy(CoveredTotals(counts));
+}
+
+std::uint64_t CoveredBy(const NamedTotals& named) {
   std::uint64_t covered = 0;
   for (const auto* tallies : {&named.faults, &named.marks, &named.received, &named.transitions}) {
     for (const NamedTally& each : *tallies) covered += each.tally.times > 0 ? 1 : 0;

@@ -45,6 +45,7 @@ NamedCounts CountsOf(const RunTotals& totals, const ProtocolDriver& protocol);
 RunTotals TotalsOf(const NamedCounts& counts, const ProtocolDriver& protocol);
 
 // How many kinds of faults, marks, message types and changes of status occurred.
+std::uint64_t CoveredBy(const NamedTotals& named);
 std::uint64_t CoveredBy(const NamedCounts& counts);
 std::uint64_t CoveredBy(const RunTotals& totals);
 // The tallies, with zero for each fault that was injected but whose symptom no node met.
