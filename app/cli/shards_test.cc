@@ -210,7 +210,7 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
       "hunt " + kDefect + "--runs 60 --keep-going --corpus " + folder + "/kept";
   const Result first = Stampede(hunt + " --out " + folder + "/one");
   EXPECT_EQ(first.code, 1) << first.err;
-  EXPECT_THAT(first.out, Not(HasSubstr("Known finding ")));
+  EXPECT_THAT(first.out, Not(HasSubstr("Corpus entry ")));
   const Result second = Stampede(hunt);
   EXPECT_EQ(second.code, 1);
   EXPECT_THAT(second.out, HasSubstr("quorum-durability: still fails"));
@@ -234,7 +234,7 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
   // Without the defect nothing of that is its business.
   const Result sound = Stampede("hunt vsr --seed 7 --runs 5 --corpus " + folder + "/kept");
   EXPECT_EQ(sound.code, 0);
-  EXPECT_THAT(sound.out, Not(HasSubstr("Known finding ")));
+  EXPECT_THAT(sound.out, Not(HasSubstr("Corpus entry ")));
 
   const Result list = Stampede("corpus list " + folder + "/kept");
   EXPECT_EQ(list.code, 1);

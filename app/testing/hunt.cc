@@ -27,6 +27,7 @@ HuntPlan PlanOf(const HuntOptions& options) {
   plan.time = options.time;
   plan.jobs = options.jobs > 0 ? options.jobs : UsableCores();
   plan.keep_going = options.keep_going;
+  plan.repeat_rate_falls = true;
   return plan;
 }
 

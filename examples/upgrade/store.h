@@ -19,8 +19,8 @@ struct Store : stampede::harness::WithWorkload<Store> {
       .kind = stampede::harness::WorkloadKind::kKv, .repeats = true};
   using Request = stampede::harness::Request;
   using Reply = stampede::harness::Reply;
-  using Now = stampede::StepContext<Store>;
-  using Out = stampede::Effects<Store>;
+  using Context = stampede::StepContext<Store>;
+  using Effects = stampede::Effects<Store>;
 
   enum class Defect : std::uint8_t {
     kNone,
@@ -80,14 +80,15 @@ struct Store : stampede::harness::WithWorkload<Store> {
     return links.whole() ? members : stampede::ReplicaSet();
   }
 
-  static void OnStart(const Now& now, Replica& self, const stampede::Boot<Store>& boot, Out& out);
-  static void OnMessage(const Now& now, Replica& self, stampede::NodeId from,
-                        const Request& request, Out& out);
-  static void OnMessage(const Now& now, Replica& self, stampede::NodeId from, const Update& update,
-                        Out& out);
-  static void OnMessage(const Now& now, Replica& self, stampede::NodeId from, const Ack& ack,
-                        Out& out);
-  static void OnTimer(const Now& now, Replica& self, Timer timer, Out& out);
+  static void OnStart(const Context& context, Replica& self, const stampede::Boot<Store>& boot,
+                      Effects& out);
+  static void OnMessage(const Context& context, Replica& self, stampede::NodeId from,
+                        const Request& request, Effects& out);
+  static void OnMessage(const Context& context, Replica& self, stampede::NodeId from,
+                        const Update& update, Effects& out);
+  static void OnMessage(const Context& context, Replica& self, stampede::NodeId from,
+                        const Ack& ack, Effects& out);
+  static void OnTimer(const Context& context, Replica& self, Timer timer, Effects& out);
 };
 
 #endif  // STAMPEDE_EXAMPLES_UPGRADE_STORE_H_

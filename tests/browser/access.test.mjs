@@ -23,7 +23,7 @@ for (const colorScheme of ['light', 'dark']) {
   test(`axe finds no fault: ${colorScheme}`, async () => {
     const {page: data, blocks} = finding();
     const page = await browser.open(html(data, blocks), {colorScheme});
-    for (const tab of ['Story', 'Step', 'Reproduce']) {
+    for (const tab of ['Timeline', 'Step', 'Reproduce']) {
       await page.getByRole('tab', {name: tab}).click();
       if (tab === 'Step') await page.locator('.invariants').waitFor();
       assert.deepEqual(await faults(page), [], tab);
@@ -61,7 +61,7 @@ test('everything is reached by Tab, and seen when it is', async () => {
     seen.add(name);
     if (name) assert.ok(outlined, name);
   }
-  for (const wanted of ['Step before', 'Steps', 'Time', 'Story']) assert.ok(seen.has(wanted), `${wanted} of ${[...seen]}`);
+  for (const wanted of ['Step before', 'Steps', 'Time', 'Timeline']) assert.ok(seen.has(wanted), `${wanted} of ${[...seen]}`);
   await page.close();
 });
 

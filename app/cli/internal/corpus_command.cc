@@ -100,7 +100,7 @@ CommandWork CorpusCommand(Subcommand& command, const CommandContext& context) {
   command.Add("corpus", options->corpus, "The directory given to `hunt --corpus`").Required();
   command.Add("--protocol", options->protocol, "Only entries of this protocol");
   command.Add("--shrink-runs", options->shrink.runs,
-              "For minimize: shrink each entry in at most N runs");
+              "For minimize: shrink each entry in about N runs");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   options->children.AddTo(command);
   return {.run = [options, &context] { return ServeCorpus(*options, context.protocols); },

@@ -144,7 +144,7 @@ void AddHowLong(Subcommand& command, HuntArguments& options) {
       .Between(1, 256);
   command.AddFlag("--keep-going", options.plan.keep_going, "Do not stop at the first violation");
   command.Add("--most-findings", options.most_findings,
-              "With --keep-going, stop after N findings. 0: no limit, as in a shard");
+              "With --keep-going, stop after N failing runs. 0: no limit, as in a shard");
 }
 
 void AddFindings(Subcommand& command, HuntArguments& options) {
@@ -168,7 +168,7 @@ void AddFindings(Subcommand& command, HuntArguments& options) {
   command.AddFlag("--whole", options.whole_findings,
                   "Print every step of a finding, with all fields");
   command.AddFlag("--no-shrink", options.no_shrink, "Do not shrink findings");
-  command.Add("--shrink-runs", options.shrink_runs, "Shrink each finding in at most N runs");
+  command.Add("--shrink-runs", options.shrink_runs, "Shrink each finding in about N runs");
   command.Add("--shrink-for", options.shrink_for,
               "Shrink each finding for at most this time. Without this and --shrink-runs "
               "the limit is a number of events, so that a busy machine gives the same scenario");

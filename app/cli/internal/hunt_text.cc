@@ -350,7 +350,7 @@ std::string ShowGroups(const HuntSummary& summary, const std::string& out, const
       text += "  Its report has not been written yet\n";
     } else {
       const std::string folder = out.empty() ? each.folder : out + "/groups/" + group.id;
-      text += "  Report:      " + OneLine(folder) + "/story.txt" +
+      text += "  Finding:     " + OneLine(folder) + "/story.txt" +
               (group.actions > 0 ? ", " + std::to_string(group.actions) + " actions" : "") + "\n";
     }
     for (const std::string& line : CommandsOf(each.ReportOrStub())) text += "  " + line + "\n";
@@ -423,7 +423,7 @@ std::string ShowSummary(const HuntSummary& summary, const internal::Verdict& ver
 }  // namespace
 
 std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
-                      const RunChoices& choices) {
+                      const RunChoices& choices, bool starts_from_file) {
   const auto roles = protocol.vocabulary().roles;
   std::string sizes = roles.empty() ? "" : ", " + ShowRoles(roles);
   if (!choices.groups.empty())
@@ -437,9 +437,10 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
   } else if (roles.empty() || choices.exact_replicas) {
     sizes += ", replicas " + absl::StrJoin(choices.replicas, ",");
   }
+  if (protocol.has_clients()) sizes += ", clients " + absl::StrJoin(choices.clients, ",");
   std::string text = "Hunting " + std::string(protocol.title()) + ": hunt seed " +
-                     std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs") + sizes;
-  if (protocol.has_clients()) text += ", clients " + absl::StrJoin(choices.clients, ",");
+                     std::to_string(plan.seed) + ", " + Counted(plan.jobs, "job", "jobs");
+  if (!starts_from_file) text += sizes;
   if (!choices.defect.empty()) text += ", planted defect " + choices.defect;
   return text + "\n";
 }

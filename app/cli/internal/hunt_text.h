@@ -18,9 +18,9 @@
 
 namespace stampede {
 
-// The first line: what is hunted, and with which hunt seed.
+// The first line: what is hunted, and with which hunt seed. A file to start from has its own sizes.
 std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
-                      const RunChoices& choices);
+                      const RunChoices& choices, bool starts_from_file = false);
 
 // One line: runs, speed, virtual time, the protocol's highlights, findings.
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,

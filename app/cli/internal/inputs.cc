@@ -128,7 +128,7 @@ void RunsOptions::AddShrunk(Subcommand& command) {
   command.Group("Options");
   command.AddFlag("--shrunk", shrunk,
                   "For a run seed: shrink its run as its hunt did, and use that run");
-  command.Add("--shrink-runs", shrink_runs, "With --shrunk: shrink in at most N runs");
+  command.Add("--shrink-runs", shrink_runs, "With --shrunk: shrink in about N runs");
   command.OnlyIf(
       {"--shrunk"}, [this] { return chosen.has_value(); }, "on a file: it is for run seeds");
   command.OnlyIf(

@@ -133,7 +133,7 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
 
 CommandWork MergeCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<MergeOptions>();
-  command.Add("folders", options->folders, "Hunt directories, or directories that contain them")
+  command.Add("directories", options->folders, "Hunt directories, or directories that contain them")
       .Required();
   command
       .Add("-o,--out", options->out,
@@ -153,7 +153,7 @@ CommandWork MergeCommand(Subcommand& command, const CommandContext& context) {
 
 CommandWork StatusCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<MergeOptions>();
-  command.Add("folders", options->folders, "Hunt directories, or directories that contain them")
+  command.Add("directories", options->folders, "Hunt directories, or directories that contain them")
       .Required();
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   return {.run = [options, &context] { return ShowStatus(*options, context); }};

@@ -343,14 +343,14 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
 
 CommandWork RerunCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<RerunOptions>();
-  command.Add("folders", options->folders, "Hunt directories, or directories that contain them")
+  command.Add("directories", options->folders, "Hunt directories, or directories that contain them")
       .Required();
   command.Add("--defect", options->defect, "Plant this defect in place of the hunt's, or none");
   command.Add("--format", options->format, "How to print the result").OneOf({"human", "json"});
   command.AddFlag("--whole", options->whole, "Print every step of the finding, with all fields");
   command.AddFlag("--no-shrink", options->no_shrink,
                   "Do not shrink the first run that still fails");
-  command.Add("--shrink-runs", options->shrink_runs, "Shrink it in at most N runs");
+  command.Add("--shrink-runs", options->shrink_runs, "Shrink it in about N runs");
   options->children.AddTo(command);
   command.Usual({"--defect", "--no-shrink", "--format"});
   command.AddExample("found",

@@ -64,7 +64,7 @@ std::string TestFile(const ShrinkCommandOptions& options, const std::string& nam
 }
 
 // Most steps of a longer scenario take effect by chance, so it does not survive edits.
-constexpr std::size_t kMaxStepsOfATest = 40;
+constexpr std::size_t kMaxActionsOfATest = 40;
 
 // Writes a finding's scenario as a test that expects no violation.
 int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
@@ -91,10 +91,11 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
   std::cout << "Saved " << file << ". It fails until the bug is fixed"
             << (test.defect.empty() ? "" : R"(, or its key "defect" is removed)") << ":\n  " << run
             << "\nCommit it with the fix.\n";
-  if (test.finding.has_value() && test.steps.size() > kMaxStepsOfATest) {
-    std::cout << "Warning: a test of " << test.steps.size()
-              << " steps may miss its bug after an edit. To shrink it further, save it again with "
-                 "a larger --shrink-runs.\n";
+  if (test.finding.has_value() && CountActions(test) > kMaxActionsOfATest) {
+    std::cout
+        << "Warning: a test of " << CountActions(test)
+        << " actions may miss its bug after an edit. To shrink it further, save it again with "
+           "a larger --shrink-runs.\n";
   }
   return kNothingFound;
 }
@@ -235,7 +236,7 @@ bool IsSavedAsItIs(const scenario::Scenario& scenario, const ShrinkCommandOption
   const bool shrinks_further =
       !was_printed || options.shrink_runs.has_value() || options.most_time.has_value();
   return options.saves && scenario.finding.has_value() &&
-         (scenario.steps.size() <= kMaxStepsOfATest || !shrinks_further);
+         (CountActions(scenario) <= kMaxActionsOfATest || !shrinks_further);
 }
 
 // If an interrupt ends the child, sets `so_far` to what it has handed over. If `so_far` is null,
@@ -335,7 +336,7 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag("--any-setup", options->any_setup,
                   "Also try default settings, knobs and latencies, and fewer nodes, than a file "
                   "or the options give");
-  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in at most N runs");
+  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in about N runs");
   options->children.AddTo(command);
   command.Usual({"--out", "--for"});
   command.AddExample("12345 -o finding.json",
@@ -352,7 +353,7 @@ CommandWork SaveCommand(Subcommand& command, const CommandContext& context) {
   command.Add("-o,--out", options->out, "The directory of the project's tests").IsFolder();
   command.Add("--for,--timeout,--shrink-for", options->time,
               "Stop shrinking after this time for each run");
-  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in at most N runs");
+  command.Add("--shrink-runs", options->shrink_runs, "Shrink each run in about N runs");
   options->children.AddTo(command);
   command.Usual({"--name", "--out"});
   command.AddExample(

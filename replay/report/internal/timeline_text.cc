@@ -257,7 +257,8 @@ std::vector<TableLine> ShowTimeline(const Timeline& timeline, bool whole, std::s
   for (const std::string& note : timeline.notes) lines.push_back({EscapeControls(note)});
   if (timeline.opaque_steps > 0) {
     lines.push_back({"The run has " + WithCommas(timeline.opaque_steps) +
-                         " steps, which `replay --log debug` lists.",
+                         (timeline.opaque_steps == 1 ? " step" : " steps") +
+                         ", which `replay --log debug` lists.",
                      true});
   } else if (whole) {
     std::uint64_t all = 0;

@@ -85,7 +85,7 @@ class OneHunt {
       if (!status.ok()) return RefuseInput(status, "--out " + options_.out);
     }
     if (options_.human()) {
-      std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices)
+      std::cout << ShowStart(plan_, *chosen_.protocol, chosen_.choices, !chosen_.start.empty())
                 << (baseline_ == nullptr ? "" : baseline_->Introduction())
                 << ShowCaveats(standing_caveats_, style_);
       if (!chosen_.start.empty()) {
@@ -228,7 +228,7 @@ class OneHunt {
     }
     if (options_.human()) {
       const bool bad = StillFails(verdict) && !verdict.is_old;
-      std::cout << "Known finding "
+      std::cout << "Corpus entry "
                 << Colored(bad || !verdict.is_conclusive() ? style_.red : style_.green,
                            ShowVerdict(verdict), style_)
                 << "\n";

@@ -56,7 +56,7 @@ export class RunView {
     this.stepPanel = new StepPanel(model, details, links);
     this.storyPanel = new StoryPanel(model, (step) => this.select(step, -1, false));
     this.tabs = new Tabs('Beside the diagram', [
-      {name: 'story', title: 'Story', panel: this.storyPanel.element},
+      {name: 'story', title: 'Timeline', panel: this.storyPanel.element},
       {name: 'step', title: 'Step', panel: this.stepPanel.element},
       {name: 'again', title: 'Reproduce', panel: rerunPanel(run)},
     ]);
