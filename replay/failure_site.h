@@ -1,5 +1,5 @@
 // Where in the code under test a run fails, as far as its steps show. It omits numbers, times and
-// node names. docs/hunt-folder.md says how often this tells two bugs apart, or one from itself.
+// node names. tools/bench/README.md says how often this confuses two bugs, or splits one.
 #ifndef STAMPEDE_REPLAY_FAILURE_SITE_H_
 #define STAMPEDE_REPLAY_FAILURE_SITE_H_
 

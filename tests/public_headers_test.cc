@@ -24,10 +24,23 @@ std::set<std::string> HeadersNamedIn(const std::string& document) {
 
 TEST(PublicHeaders, OfTheGuideAreNoFormerPaths) {
   const std::set<std::string> named = HeadersNamedIn("docs/API.md");
-  EXPECT_THAT(named, testing::SizeIs(testing::AllOf(testing::Ge(30), testing::Le(50))));
+  EXPECT_THAT(named, testing::SizeIs(testing::AllOf(testing::Ge(30), testing::Le(55))));
   for (const std::string& header : named) {
     EXPECT_TRUE(std::filesystem::exists(InTree("/include/" + header))) << header;
   }
+}
+
+TEST(PublicHeaders, IncludeEveryHeaderThatTheManualOffers) {
+  std::set<std::string> promised = HeadersNamedIn("docs/API.md");
+  promised.merge(HeadersNamedIn("include/compat/headers.txt"));
+  std::set<std::string> offered;
+  for (const auto& page : std::filesystem::directory_iterator(InTree("/docs"))) {
+    if (page.path().extension() == ".md" && page.path().stem() != "ARCHITECTURE")
+      offered.merge(HeadersNamedIn("docs/" + page.path().filename().string()));
+  }
+  ASSERT_THAT(offered, testing::Contains("stampede/core/calls/calls.h"));
+  for (const std::string& header : offered)
+    EXPECT_TRUE(promised.contains(header)) << header << ": give it a row in docs/API.md";
 }
 
 TEST(PublicHeaders, OfEarlierReleasesAreInExactlyOnePlace) {

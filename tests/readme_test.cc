@@ -132,7 +132,7 @@ TEST(Documents, NameTargetsThatCiOrNightlyRun) {
   }
   ASSERT_THAT(named, testing::IsSupersetOf({"asan", "clang-debug", "tidy"}));
   for (const char* document : {"README.md", "CONTRIBUTING.md", "docs/use-in-your-project.md",
-                               "docs/checking.md", "docs/hunting.md", "docs/scaling.md"}) {
+                               "docs/checking.md", "docs/hunting.md", "docs/hunt-folder.md"}) {
     named.merge(AllThatMatch(TextOf(tree + document), std::regex("(?:`|\n)make ([a-z-]+)")));
   }
   // They write into the tree, or clear it; CI makes what two of them make.

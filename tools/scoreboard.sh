@@ -49,7 +49,7 @@ for example in paxos shards; do
 done
 
 {
-  printf '# Scoreboard\n\n`make scoreboard` writes this file. [Its page](../../docs/scoreboard.md) explains it, and has the hard defects.\n'
+  printf '# Scoreboard\n\n`make scoreboard` writes this file. [The benchmarks](README.md#the-scoreboard) explain it, and have the hard defects.\n'
   for shipped in vsr abd raft; do table "$program" "$shipped" 30000000 "$@"; done
   table "$build/paxos/paxos" paxos 30000000 "$@"
   # Raft's defects are planted in one group. An event costs four times as much here, so the cap is lower.

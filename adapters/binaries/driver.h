@@ -1,4 +1,4 @@
-// Unchanged binaries, as a protocol for all tools. docs/binaries.md is the guide.
+// Unchanged binaries, as a protocol for all tools. docs/your-application.md is the guide.
 #ifndef STAMPEDE_BINARIES_DRIVER_H_
 #define STAMPEDE_BINARIES_DRIVER_H_
 

@@ -4,7 +4,7 @@
 //   void OnDatagram(const stampede::hosted::Datagram& datagram);
 //
 // or one of them. OnStream is called when a stream was accepted, has opened, has bytes to read, has
-// room again after a write that fell short, has ended, or has failed. docs/sockets.md has the
+// room again after a write that fell short, has ended, or has failed. docs/files.md has the
 // faults.
 #ifndef STAMPEDE_HOSTED_SOCKETS_H_
 #define STAMPEDE_HOSTED_SOCKETS_H_

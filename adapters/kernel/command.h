@@ -45,7 +45,8 @@ struct Traits {
   bool checks_modes = false;               // of files and folders
   bool keeps_alive_as_linux = false;       // the first probe of TCP comes after two hours
   bool renames_fail = false;               // while writes are short, or reads fail
-  // A scenario keeps the version that it was recorded with. docs/migrating.md lists the changes.
+  // A scenario keeps the version that it was recorded with. docs/compatibility.md lists the
+  // changes.
   int version = 1;
 };
 

@@ -20,12 +20,12 @@ cp -r examples/accumulator examples/accumulator-fetched
 ln -s "$prefix/share/stampede/go" go  # where examples/etcd-raft looks for the module
 export PATH=$prefix/bin:$PATH STAMPEDE=$prefix/bin/stampede
 
-# Two results of this commit were wrong, and docs/migrating.md gives these steps for them: Linux refuses the port to this
+# Two results of this commit were wrong, and docs/compatibility.md gives these steps for them: Linux refuses the port to this
 # server after a kill, and does not lose the bytes that this scenario expects to lose.
 if [[ $2 == bfb3673 ]]; then
   sed -i '/= socket(/a setsockopt(sockets[0].fd, SOL_SOCKET, SO_REUSEADDR, \&(int){1}, sizeof(int));' examples/sqlite/server.c
   cp "$tree/examples/asio/scenarios/retries-failed-sync.json" examples/asio/scenarios
-  echo "examples/sqlite and examples/asio of $2: each takes one step of docs/migrating.md"
+  echo "examples/sqlite and examples/asio of $2: each takes one step of docs/compatibility.md"
 fi
 
 # As `stampede new` did, but the protocol keeps the name that the template has.

@@ -199,7 +199,7 @@ bool IsInRange(int name, std::string_view bytes) {
   return name != TCP_USER_TIMEOUT || value >= 0;
 }
 
-// All options can be set and read. docs/calls.md lists those that act.
+// All options can be set and read. docs/files.md lists those that act.
 Result SetOption(Process& process, int number, int level, int name, const char* value,
                  socklen_t size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {

@@ -100,7 +100,7 @@ class Merge : public testing::Test {
   MadeUpShards shards_;
 };
 
-// `make large` merges 10,000 shards, and prints the figures of docs/scaling.md.
+// `make large` merges 10,000 shards, and prints the figures of tools/bench/README.md.
 TEST_F(Merge, OfManyShardsWithFiveFindingsEachIsSmall) {
   const std::uint64_t shards = std::getenv("STAMPEDE_LARGE") == nullptr ? 1'000 : 10'000;
   for (std::uint64_t i = 0; i < shards; ++i) shards_.Write(i, shards, kRunsOfAShard, 5);

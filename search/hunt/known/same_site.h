@@ -1,6 +1,6 @@
 // Guesses whether two failures are one bug, for a corpus and --allow-known: they are if their
-// shrunk runs fail at the same site and need the same faults. docs/hunt-folder.md says how often
-// that errs.
+// shrunk runs fail at the same site and need the same faults. tools/bench/README.md says how
+// often that errs.
 #ifndef STAMPEDE_HUNT_KNOWN_SAME_SITE_H_
 #define STAMPEDE_HUNT_KNOWN_SAME_SITE_H_
 

@@ -1,4 +1,4 @@
-// Saves and loads scoreboards for later comparison. docs/scoreboard.md describes the format.
+// Saves and loads scoreboards for later comparison. tools/bench/README.md has the format.
 #ifndef STAMPEDE_HUNT_SCOREBOARD_SCOREBOARD_FILE_H_
 #define STAMPEDE_HUNT_SCOREBOARD_SCOREBOARD_FILE_H_
 
