@@ -243,8 +243,12 @@ TEST(RequestedKind, AReadHasTheKeyOfTheLatestAcknowledgedWrite) {
       workload.Returned(client, asked.number, is_given_up);
       return asked.operation;
     };
-    const std::string write = invoke(0, InvokeDrawn::Kind::kWrite, /*is_given_up=*/false);
-    ASSERT_THAT(write, testing::StartsWith("put"));
+    std::string write;
+    for (std::uint64_t index = 1; !write.starts_with("put"); ++index) {
+      write = invoke(0, InvokeDrawn::Kind::kWrite, /*is_given_up=*/false);
+      // Without kinds of operations, a write is only ever the client's own.
+      ASSERT_EQ(write, GetsKeys::DrawOperation({}, options.workload.salt, 0, index));
+    }
     invoke(1, InvokeDrawn::Kind::kWrite, /*is_given_up=*/true);
     EXPECT_EQ(invoke(1, InvokeDrawn::Kind::kRead, /*is_given_up=*/false),
               "get" + write.substr(3, 3));

@@ -184,7 +184,10 @@ class Workload : public AnyWorkload {
                                            std::optional<std::uint64_t> first) const {
     constexpr std::uint64_t kDraws = 64;
     const auto draw = [&](std::uint64_t i) {
-      return DrawWith(i == 0 ? salt() : Mix(salt(), i), client, index,
+      // A workload may take a choice for the whole run from its key, such as the only writer. A
+      // write under another key would break that, unless it repeats one of this client.
+      const bool keeps_key = i == 0 || (!reads && !first.has_value());
+      return DrawWith(keeps_key ? salt() : Mix(salt(), i), client, index,
                       first.has_value() ? KindOf(client, *first) : CandidateKind(client, index, i));
     };
     std::pair<int, std::uint64_t> best = {-1, 0};
