@@ -40,6 +40,7 @@ BUGS = [
     ("idle", "flaps", "all-are-well", "does not stay true", 30, CALM),
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-another-field", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-in-a-ballot", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-base64", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-and-reports-last", "durable-term", "starts again in term", 100, THREE),
     ("formats", "reads-only-the-previous", "exception", "format of the disk", 200, THREE),
@@ -89,7 +90,7 @@ def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_pat
         (["idle"], THREE),
         (["terms"], THREE),
         (["terms", "greets-first"], THREE),
-        (["terms", "greets-first-in-base64"], THREE),
+        (["terms", "greets-first-with-a-number"], THREE),
         (["formats"], THREE),
     ],
 )

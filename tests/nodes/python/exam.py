@@ -257,10 +257,9 @@ class Terms(Ticking):
 
     def enter(self, term, tell):
         if BUG == "greets-first":  # correct, since it is still in the old term
-            self.env.broadcast("Gossip", {"Greeting": "hello"})
-        if BUG == "greets-first-in-base64":  # its report says that it is in the old term
-            self.report()
-            self.env.broadcast("Gossip", "SGVsbG8=")
+            self.env.broadcast("Gossip", {"Greeting": "Hello"})
+        if BUG == "greets-first-with-a-number":  # correct, and it reports before it stores
+            self.env.broadcast("Gossip", {"Count": 99})
         self.kept = (max(term, self.kept[0]),)
         encoded = base64.b64encode(self.kept[0].to_bytes(8, "big")).decode()
         orders = {
@@ -272,6 +271,12 @@ class Terms(Ticking):
             ),
             "tells-first": (self.report, tell, self.keep),
             "tells-first-and-reports-last": (tell, self.keep, self.report),
+            "tells-first-in-a-ballot": (
+                lambda: self.env.broadcast("Gossip", {"Ballot": 10 * self.kept[0] + 9}),
+                self.keep,
+                tell,
+                self.report,
+            ),
             "tells-first-in-another-field": (
                 lambda: self.env.broadcast("Gossip", {"Vote": {"Round": self.kept[0]}}),
                 self.keep,
