@@ -149,18 +149,19 @@ def test_one_check_follows_the_order_of_many_clients(tmp_path, level):
     assert stampede("check", tmp_path / "log.csv", "--consistency", level)[0] == 4
 
 
-def test_a_folder_with_a_history_of_a_usual_name_has_no_other(tmp_path):
+def test_beside_a_history_of_a_usual_name_logs_are_skipped_and_histories_are_not(tmp_path):
     history = "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value %s}"
     for test, value in [("a", "nil"), ("a/again", "nil"), ("b", "5")]:
         (tmp_path / test / "n1").mkdir(parents=True)
         (tmp_path / test / "history.edn").write_text(history % value)
-        for log in ["jepsen.log", "notes.txt", "n1/server.log"]:
+        for log in ["jepsen.log", "notes.txt", "n1/server.log", "n1/history.log"]:
             (tmp_path / test / log).write_text("started\n")
+        (tmp_path / test / "n1/log.jsonl").write_text('{"level": "info", "msg": "started"}\n')
     code, said = stampede("check", tmp_path / "a")
     assert code == 0 and "2 of 2 files" in said, said
     code, said = stampede("check", ".", "--initial=null", cwd=tmp_path)
     assert code == 1 and "2 of 3 files" in said, said
-    for other in ["history-2.edn", "n1/old-history.edn"]:
+    for other in ["run-2.edn", "n1/ops.edn"]:
         (tmp_path / "a" / other).write_text(history % 5)
     code, said = stampede("check", tmp_path / "a", "--initial=null")
     assert code == 1 and "2 of 4 files" in said, said

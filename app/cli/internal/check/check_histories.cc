@@ -38,6 +38,7 @@ struct HistoryInput {
   std::string name;
   std::vector<std::string> files;
   bool from_folder = false;  // found in a folder, not named by the user
+  bool is_beside = false;    // see IsBeside()
 };
 
 struct HistoryInputs {
@@ -79,18 +80,20 @@ std::map<fs::path, std::size_t> FindUsualHistories(const std::vector<std::string
 }
 
 // A folder that has a history by a usual name is the result of one test. Its other files, and those
-// below it, are logs, results, or copies of that history, unless their name says that they are
-// histories too.
+// below it, are mostly logs, results, or copies of that history.
 bool IsBeside(const fs::path& file, const std::map<fs::path, std::size_t>& usual) {
-  const std::string name = NameOf(file);
-  if (name.find("history") != std::string::npos && std::ranges::count(kUsualNames, name) == 0)
-    return false;
   if (const auto own = usual.find(file.parent_path()); own != usual.end())
-    return name != kUsualNames[own->second];
+    return NameOf(file) != kUsualNames[own->second];
   for (fs::path folder = file.parent_path(); folder.has_relative_path();) {
     if (usual.contains(folder = folder.parent_path())) return true;
   }
-  return name == "results.edn" || name == "test.edn" || name.starts_with("watch");
+  return false;
+}
+
+// Whether the name tells that a file in a folder is no history of its own.
+bool IsLogOrResult(const std::string& name, bool is_beside) {
+  return name == "results.edn" || name == "test.edn" || name.starts_with("watch") ||
+         (is_beside && (name.ends_with(".log") || name.ends_with(".txt")));
 }
 
 void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
@@ -103,10 +106,11 @@ void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
       const auto [known, added] = reports.emplace(folder, found.inputs.size());
       if (added) found.inputs.push_back({folder, {}, true});
       found.inputs[known->second].files.push_back(file);
-    } else if (IsBeside(path, usual)) {
+    } else if (const bool is_beside = IsBeside(path, usual);
+               IsLogOrResult(NameOf(path), is_beside)) {
       found.passed_over.push_back(file);
     } else {
-      found.inputs.push_back({file, {file}, true});
+      found.inputs.push_back({file, {file}, true, is_beside});
     }
   }
 }
@@ -126,8 +130,8 @@ void AddOtherFiles(const std::string& folder, const std::vector<std::string>& fi
 }
 
 // Finds the histories that `paths` name. A folder stands for all files below it with the extension
-// of a history, compressed or not, but see IsBeside(). Returns an error if there is no history and
-// a path could not be read.
+// of a history, compressed or not, but see IsLogOrResult(). Returns an error if there is no history
+// and a path could not be read.
 absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& paths) {
   HistoryInputs found;
   for (const std::string& path : paths) {
@@ -206,8 +210,8 @@ void MergeInputs(const std::vector<std::string>& paths, const ReadOptions& optio
                  HistoryInputs& found) {
   HistoryInput merged = {paths.front() + (paths.size() > 1 ? " and others" : ""), {}, false};
   for (const HistoryInput& input : found.inputs) {
-    const bool may_skip =
-        input.from_folder && MayBeOther(input.name) && !options.format.has_value();
+    const bool may_skip = input.from_folder && (input.is_beside || MayBeOther(input.name)) &&
+                          !options.format.has_value();
     const auto text = may_skip ? ReadFile(input.name) : absl::CancelledError();
     auto& files =
         text.ok() && !internal::MayBeHistory(*text, options) ? found.passed_over : merged.files;
@@ -391,8 +395,8 @@ int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brie
   const std::string& text = all->text;
   ReadOptions read = options.read;
   // Directories also hold CSV, JSON and EDN files that are not histories.
-  if (input.from_folder && !read.format.has_value() && MayBeOther(input.name) &&
-      !internal::MayBeHistory(text, read)) {
+  if (input.from_folder && !read.format.has_value() &&
+      (input.is_beside || MayBeOther(input.name)) && !internal::MayBeHistory(text, read)) {
     passed_over.push_back(input.name);
     return kNothingFound;
   }
