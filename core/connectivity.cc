@@ -134,19 +134,19 @@ ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
     latest = term;
   }
   if (!led.empty()) return led;
-  const ReplicaSet majority = ConnectedMajority(members, connectivity);
-  // A leader that is only slow may stay. If r0 has a slow disk and r0-r2 is cut, r1 keeps following
-  // r0 and refuses to elect r2, so r2 stays behind although r1 and r2 are a connected majority.
-  for (const NodeId id : members& connectivity.running()) {
-    if (id.index() >= summaries.size() || !summaries[id.index()].leading) continue;
-    const ReplicaSet followers = connectivity.ReachedBy(id) & connectivity.HeardBy(id) & members;
-    if (followers.size() > members.size() / 2 && !(majority - followers).empty()) return {};
-  }
+  ReplicaSet majority = ConnectedMajority(members, connectivity);
   for (const NodeId id : majority) {
     for (const NodeId outside : connectivity.InTouchWith(id) - majority) {
       const int voters = (connectivity.InTouchWith(outside) & members).size();
       if (!members.Contains(outside) || 2 * voters > members.size()) return {};
     }
+  }
+  // A leader that is only slow may stay. If r0 has a slow disk and r0-r2 is cut, r1 keeps following
+  // r0 and refuses to elect r2, so r2 stays behind. r1 makes progress whoever leads.
+  for (const NodeId id : members& connectivity.running()) {
+    if (id.index() >= summaries.size() || !summaries[id.index()].leading) continue;
+    const ReplicaSet followers = connectivity.ReachedBy(id) & connectivity.HeardBy(id) & members;
+    if (followers.size() > members.size() / 2) majority = majority & followers;
   }
   return majority;
 }

@@ -122,7 +122,7 @@ TEST(ConnectivityTest, ASlowLeaderMayStayAndLeaveBehindThoseThatItCannotReach) {
   net.Slow(R(0), R(2));
   EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1, 2}));
   net.Cut(R(0), R(2));
-  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({}));
+  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1}));
   net.Cut(R(0), R(1));
   EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1, 2}));
 }
