@@ -29,20 +29,32 @@ constexpr std::size_t kMaxExaminedRows = 10;
 constexpr std::size_t kSuspectsOfFirstRound = 10;
 constexpr std::size_t kMaxSuspects = 1'000;  // of a round, and in memory for a row
 
-// A crash is named "KeyError: in FUNCTION: CODE". Returns what a rename leaves of that.
-std::string WithoutNames(const std::string& failure) {
-  constexpr std::string_view kBeforeFunction = ": in ";
-  const std::size_t place = failure.find(kBeforeFunction);
-  if (place == std::string::npos) return failure;
-  std::string rest = failure.substr(0, place);
+// The code without its identifiers.
+std::string WithoutNames(std::string_view code) {
+  std::string rest;
   bool is_in_name = false;
-  for (const char letter : failure.substr(place)) {
+  for (const char letter : code) {
     const auto byte = static_cast<unsigned char>(letter);
     is_in_name =
         letter == '_' || (is_in_name ? absl::ascii_isalnum(byte) : absl::ascii_isalpha(byte));
     if (!is_in_name) rest += letter;
   }
   return rest;
+}
+
+// Whether one rename may turn a row "KeyError: in FUNCTION: CODE" into the other: that of the
+// function, or of names in the code.
+bool MayBeRenamed(std::string_view one, std::string_view other) {
+  constexpr std::string_view kBeforeFunction = ": in ";
+  const std::size_t place = one.find(kBeforeFunction);
+  const std::size_t function = place + kBeforeFunction.size();
+  if (place == one.npos || !other.starts_with(one.substr(0, function))) return false;
+  const std::size_t code = one.find(": ", function);
+  const std::size_t other_code = other.find(": ", function);
+  if (code == one.npos || other_code == other.npos) return false;
+  return one.substr(0, code) == other.substr(0, other_code)
+             ? WithoutNames(one.substr(code)) == WithoutNames(other.substr(other_code))
+             : one.substr(code) == other.substr(other_code);
 }
 
 // Keeps the failures of a hunt, and makes the experiments that decide the status of their rows.
@@ -119,6 +131,7 @@ class RowJudge {
     std::uint64_t index = 0;  // among the baseline's runs
     std::string row;
     std::string without_line;  // see FailureInAnyBuild()
+    std::string handler;
   };
 
   Judgment JudgeInTurn(std::uint64_t runs) {
@@ -185,7 +198,12 @@ class RowJudge {
       Count(row, step);
       const bool is_old = !sample.next.has_value() || (may_examine && !RatesOf(row).HasRisen());
       row.status = is_old ? RowStatus::kOld : RowStatus::kCannotTell;
-      if (!is_old && RatesOf(row).HasMultiplied()) row.status = RowStatus::kNew;
+      for (std::uint64_t runs = step; !is_old && Count(row, runs); runs += step) {
+        said = WhatCountsSayDespiteSample(RatesOf(row));
+        if (said != CountsSay::kCountMore) break;
+      }
+      if (baseline_.is_stopped()) return std::nullopt;
+      if (said == CountsSay::kNew) row.status = RowStatus::kNew;
     }
     if (row.status == RowStatus::kNew) row.doubtful.clear();
     return row.status == RowStatus::kOld ? std::nullopt : sample.next;
@@ -256,7 +274,8 @@ class RowJudge {
           // So may a crash that this build never shows, and that differs only in its names.
           return failure.without_line == without_line ||
                  (std::ranges::count(rows_, failure.row, &FailureRow::name) == 0 &&
-                  WithoutNames(failure.row) == WithoutNames(row.name));
+                  failure.handler == row.example.violation->handler &&
+                  MayBeRenamed(failure.row, row.name));
         }));
     return true;
   }
@@ -266,7 +285,8 @@ class RowJudge {
     events_before_.push_back(events_before_.back() + outcome.steps);
     if (!outcome.violation.has_value()) return;
     const std::string row = RowOf(*outcome.violation);
-    baseline_failures_.push_back({index, row, FailureInAnyBuild(outcome.violation)});
+    baseline_failures_.push_back(
+        {index, row, FailureInAnyBuild(outcome.violation), outcome.violation->handler});
     for (const auto& [name, kept] : kept_) {
       if (kept.old.contains(setup_.plan.first + index)) own_rows_[row].insert(name);
     }
@@ -274,8 +294,13 @@ class RowJudge {
 
   std::uint64_t counted() const { return events_before_.size() - 1; }
 
-  static FailureRates RatesOf(const FailureRow& row) {
-    return {row.failures, row.runs, row.baseline_failures, row.baseline_runs};
+  FailureRates RatesOf(const FailureRow& row) const {
+    FailureRates rates = {row.failures, row.runs, row.baseline_failures, row.baseline_runs};
+    for (const FailureRow& other : rows_) rates.masked += &other == &row ? 0 : other.failures;
+    for (const BaselineFailure& failure : baseline_failures_)
+      rates.baseline_masked += failure.index < row.baseline_runs ? 1 : 0;
+    rates.baseline_masked -= row.baseline_failures;
+    return rates;
   }
 
   BaselineFails WhatBaselineFails(const FailureRow& row) const {

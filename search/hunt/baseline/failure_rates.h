@@ -13,15 +13,18 @@ struct FailureRates {
   std::uint64_t runs = 0;
   std::uint64_t baseline_failures = 0;
   std::uint64_t baseline_runs = 0;
+  // Runs that a failure of another row has ended. They do not count towards a rate, or the fix of
+  // a frequent bug would seem to cause the one that it has hidden.
+  std::uint64_t masked = 0;
+  std::uint64_t baseline_masked = 0;
 
   // The probability of at least `failures` of all failures on this build, if it fails `ratio` times
   // as often as the baseline.
   double Likelihood(double ratio) const;
   // Whether this build probably fails more often.
   bool HasRisen() const;
-  // Whether it fails so much more often that this outweighs a sample of failures that were all old.
-  // The search near each of those makes hundreds of runs, and so also meets a rare old bug.
-  bool HasMultiplied() const;
+  // Whether the counts so far have more than that ratio.
+  bool SeemsAbove(double ratio) const;
 };
 
 // What the baseline is known to fail, in any experiment.
@@ -32,6 +35,9 @@ inline constexpr std::uint64_t kMaxBaselineRunsPerRun = 6;
 
 enum class CountsSay : std::uint8_t { kNew, kCannotTell, kCountMore };
 CountsSay WhatCountsSay(const FailureRates& rates, BaselineFails known);
+// If a sample of the failures was all old. The search near each of those makes hundreds of runs,
+// and so also meets a rare old bug: a much higher rate outweighs it.
+CountsSay WhatCountsSayDespiteSample(const FailureRates& rates);
 
 }  // namespace stampede::internal
 

@@ -144,8 +144,14 @@ def test_a_sample_does_not_excuse_a_rise():
     assert (code, row["status"]) == (4, "cannot-tell") and row["excused"] == row["examined"] > 0
 
 
-def test_a_rare_old_bug_does_not_excuse_a_frequent_one():
-    code, (row,) = verdict("A:0-80@1", "A:97-99@1")
+def test_a_fix_is_not_blamed_for_the_bug_that_it_uncovers():
+    code, rows = verdict("B:0-40@2x1", "A:5-99@1 B:0-40@2x1")
+    assert code != 1, rows
+
+
+@pytest.mark.parametrize("rules", ["A:0-80@1", "A:0-35@1"])
+def test_a_rare_old_bug_does_not_excuse_a_frequent_one(rules):
+    code, (row,) = verdict(rules, "A:97-99@1")
     assert (code, row["status"]) == (1, "new") and row["excused"] == row["examined"] > 0, row
 
 
@@ -161,6 +167,12 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     options = ["--runs=3", "--no-shrink", "--baseline", baseline]
     code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
     assert code == 4 and "Cannot tell" in said, said
+
+    # A crash of the same shape in another function is another crash.
+    gossips = source.replace("self.{0}[0]", "self.gossip()\n    def gossip(self):\n        self.{0}[0]")
+    (tmp_path / "new.py").write_text(gossips.format("peers", 2))
+    code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
+    assert code == 1 and "New failure" in said, said
 
 
 def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path):
