@@ -7,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/abridged_text.h"
 #include "stampede/core/internal/message_text.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_spans.h"
@@ -140,37 +139,20 @@ bool Decode(const std::string& name, const std::vector<std::string>& ignored, Js
 
 }  // namespace
 
-std::string LineToCompare(const StepView& step) {
+std::string LineToCompare(const StepView& step, AbridgedText form) {
   const auto& text = dynamic_cast<const StepText&>(*step.text);
   Json shown = Json::array();
   for (std::size_t i = 0; i < step.effects.size(); ++i)
     shown.push_back(step.effects[i].kind == EffectKind::kSend ? Clipped(text.Answer(i), 400) : "");
-  abridged_text_has_digests = true;
+  abridged_text = form;
   std::string line = step.TraceLine();
-  abridged_text_has_digests = false;
+  abridged_text = AbridgedText::kForPeople;
   return line.insert(line.size() - 1, ",\"shown\":" + JsonLine(shown));
 }
 
 void DecodeEffects(Json& step, const std::vector<std::string>& ignored) {
   const auto effects = step.find("effects");
   if (effects != step.end() && Decode("", ignored, *effects)) step[kHasDecodedBytes] = true;
-}
-
-void AbridgeAsEarlierReleases(Json& value) {
-  if (value.is_structured()) {
-    for (Json& part : value) AbridgeAsEarlierReleases(part);
-  }
-  if (!value.is_string()) return;
-  auto& text = value.get_ref<std::string&>();
-  for (std::size_t at = 0; (at = text.find(kDigestPrefix, at)) != std::string::npos;)
-    text.erase(at, std::min(text.find(']', at), text.size()) - at + 1);
-  if (!text.starts_with('{') || !ParseJson(BytesOf(text)).ok()) return;
-  std::size_t bytes = 0;
-  std::size_t end = 0;
-  for (std::size_t i = 0; i < text.size(); i += text.compare(i, 2, "\\x") == 0 ? 4U : 1U) {
-    if (bytes++ == kShownBytes) end = i;
-  }
-  if (end != 0) text = absl::StrCat(text.substr(0, end), "... ", bytes, " bytes");
 }
 
 struct StepComparer::Effect {

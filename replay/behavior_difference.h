@@ -13,6 +13,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/groups/layout.h"
+#include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/run_difference.h"
 #include "stampede/sim/run_control.h"
@@ -38,15 +39,11 @@ struct BehaviorDifference {
 };
 
 // The step's line of a trace, with the text of its messages as a timeline shows them.
-std::string LineToCompare(const StepView& step);
+std::string LineToCompare(const StepView& step, AbridgedText form);
 
 // Replaces each text in the step's effects that is a JSON object with that object, so that the
 // messages and records of a library are compared by their fields. Bytes that `ignored` names stay.
 void DecodeEffects(Json& step, const std::vector<std::string>& ignored = {});
-
-// Gives this build's effects the form of a release whose lines lack the key "shown": that cut JSON
-// like other bytes, and added no digests.
-void AbridgeAsEarlierReleases(Json& value);
 
 // A difference at `step`, which is a step of a trace.
 BehaviorDifference DifferenceAt(const Json& step, std::string what);

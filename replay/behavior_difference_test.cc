@@ -94,13 +94,6 @@ TEST(StepComparer, ExcusesNoChangeOfBytesAsAMissingField) {
             "sends `Vote` with another `Vote.round`");
 }
 
-TEST(AbridgeAsEarlierReleases, CutsLongJsonAndRemovesDigests) {
-  const std::string start = R"({"a":"\xc3\xa9)" + std::string(232, 'x');
-  Json texts = {start + R"(yy"})", R"({"a":1})", "a... 300 bytes [digest 7]; b [digest 8]"};
-  AbridgeAsEarlierReleases(texts);
-  EXPECT_EQ(texts, Json({start + "... 244 bytes", R"({"a":1})", "a... 300 bytes; b"}));
-}
-
 TEST(StepComparer, IgnoresWholePartsOfNames) {
   const std::string other = R"({"send": {"Vote": {"term": 2, "log": [1]}}, "to": "r0"})";
   for (const char* name : {"term", "Vote", "Vote.term"})

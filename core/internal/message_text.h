@@ -17,6 +17,20 @@ inline std::string Clipped(std::string_view text, std::size_t most) {
   return std::string(text.substr(0, StartOfLetter(text, most))) + (text.size() > most ? "..." : "");
 }
 
+// The text of a long value leaves out parts of it. `compare` reads that text too, so while it does,
+// the text ends with a digest of the whole value.
+enum class AbridgedText : std::uint8_t {
+  kForPeople,
+  kWithDigests,
+  kAsEarlierReleases,  // without digests, and JSON is cut like other bytes
+};
+inline thread_local AbridgedText abridged_text = AbridgedText::kForPeople;
+
+inline std::string DigestOfAbridged(std::uint64_t digest) {
+  return abridged_text == AbridgedText::kWithDigests ? " [digest " + std::to_string(digest) + "]"
+                                                     : "";
+}
+
 inline std::string WithoutControls(std::string text, char instead = ' ') {
   std::ranges::replace_if(
       text, [](unsigned char byte) { return byte < ' ' || byte == 0x7F; }, instead);

@@ -35,16 +35,19 @@ absl::StatusOr<BuildPair> BuildPair::Start(const BuildSetup& setup, const Protoc
   auto baseline = BuildProcess::Start(setup.baseline);
   if (!baseline.ok()) return InFile("--baseline", baseline.status());
   pair.baseline_ = *std::move(baseline);
-  auto own = BuildProcess::Fork(setup.own, setup.baseline.stop);
-  if (!own.ok()) return own.status();
-  pair.own_ = *std::move(own);
-  if (!NodesAreLibrary()) return pair;
+  const auto answer =
+      pair.baseline_->Ask({.protocol = std::string(protocol.name()), .options = setup.options});
+  if (!answer.ok()) return InFile("--baseline", answer.status());
   // The ticks of a library that an earlier release has built depend on its random numbers. So must
   // ours, or every run would differ in its first tick.
-  const auto facts = pair.AskBoth({});
-  if (!facts.ok()) return facts.status();
-  if (!ParseJson((*facts)[0].facts.usual_config).value_or(Json()).contains("draws_tick_first"))
+  if (NodesAreLibrary() &&
+      !ParseJson(answer->facts.usual_config).value_or(Json()).contains("draws_tick_first"))
     pair.own_options_ += " --set draws_tick_first=false";
+  ServedBuild served = setup.own;
+  served.has_digests = answer->facts.has_digests;
+  auto own = BuildProcess::Fork(served, setup.baseline.stop);
+  if (!own.ok()) return own.status();
+  pair.own_ = *std::move(own);
   return pair;
 }
 
@@ -133,14 +136,11 @@ absl::StatusOr<ComparedRun> BuildPair::CompareLines(const BuildRequest& request,
   }
   StepComparer comparer(ignored_);
   std::array<std::vector<Json>, 2> steps;
-  bool is_earlier_release = false;
   for (const StepComparer::Side side : {StepComparer::kBefore, StepComparer::kAfter}) {
     for (const std::string& line : (*answers)[side].lines) {
       auto step = ParseJson(line);
       if (!step.ok()) return step.status();
       step->erase("input");
-      is_earlier_release |= !step->contains("shown");
-      if (is_earlier_release && side == StepComparer::kAfter) AbridgeAsEarlierReleases(*step);
       DecodeEffects(*step, ignored_);
       if (is_whole_run) comparer.Learn(side, *step);
       if (!comparer.Skips(*step)) steps[side].push_back(*std::move(step));

@@ -109,7 +109,8 @@ class BuildServer {
     }
     if (request.scenario.empty() && !request.seed_to_record.has_value()) {
       if (request.seeds.empty())
-        answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config(), build_.sources};
+        answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config(), build_.sources,
+                        build_.has_digests};
       return answer;
     }
     if (!request.is_careful) return RunOne(request);
@@ -146,7 +147,9 @@ class BuildServer {
       outputs.on_step = [&](const StepView& step, const RunControl&) {
         if (request.wants_fingerprints) answer.fingerprints.push_back(step.fingerprint);
         if (request.lines_from != 0 && step.step >= request.lines_from)
-          answer.lines.push_back(LineToCompare(step));
+          answer.lines.push_back(LineToCompare(step, build_.has_digests
+                                                         ? AbridgedText::kWithDigests
+                                                         : AbridgedText::kAsEarlierReleases));
       };
     }
     if (request.seed_to_record.has_value()) {

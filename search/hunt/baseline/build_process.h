@@ -64,7 +64,8 @@ struct BuildFacts {
   std::string defect;
   std::string usual_config;
   BuildSources sources;
-  STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config, sources)
+  bool has_digests = false;  // see AbridgedText; an earlier release has none
+  STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config, sources, has_digests)
 };
 
 struct BuildAnswer {
@@ -89,6 +90,7 @@ struct ServedBuild {
   std::function<absl::StatusOr<std::shared_ptr<const SeededRuns>>(const std::string& protocol,
                                                                   const std::string& options)>
       open;
+  bool has_digests = true;  // false if its lines must match those of an earlier release
 };
 
 // Answers the requests from `in` on `out`, until `in` ends.

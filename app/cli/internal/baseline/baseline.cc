@@ -171,6 +171,11 @@ std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolD
         "The baseline does not say which modules it imports. If they are those of this checkout, "
         "it excuses each new bug.\n";
   }
+  if (!baseline.has_digests && protocol.has_files()) {
+    text +=
+        "The baseline was built with an earlier Stampede. Not compared: bytes after the first 240 "
+        "of a message or record, and all but the last record of a step.\n";
+  }
   // A run that varies a setting has the same value on both builds.
   constexpr std::size_t kMaxSettings = 10;
   for (const FieldDifference& setting :
