@@ -276,6 +276,7 @@ class Terms(Ticking):
                 self.keep,
                 tell,
                 self.report,
+                self.keep,
             ),
             "tells-first-in-another-field": (
                 lambda: self.env.broadcast("Gossip", {"Vote": {"Round": self.kept[0]}}),
