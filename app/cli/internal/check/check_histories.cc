@@ -92,8 +92,11 @@ bool IsBeside(const fs::path& file, const std::map<fs::path, std::size_t>& usual
 
 // Whether the name tells that a file in a folder is no history of its own.
 bool IsLogOrResult(const std::string& name, bool is_beside) {
-  return name == "results.edn" || name == "test.edn" || name.starts_with("watch") ||
-         (is_beside && (name.ends_with(".log") || name.ends_with(".txt")));
+  if (name == "results.edn" || name == "test.edn" || name.starts_with("watch")) return true;
+  // A node's log may quote its requests, and so look like a history.
+  const bool is_log = (name.ends_with(".log") || name.ends_with(".txt")) &&
+                      name.find("history") == std::string::npos;
+  return is_beside && (is_log || std::ranges::count(kUsualNames, name) > 0);
 }
 
 void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
