@@ -132,6 +132,7 @@ class RowJudge {
     std::string row;
     std::string without_line;  // see FailureInAnyBuild()
     std::string handler;
+    Time end;
   };
 
   Judgment JudgeInTurn(std::uint64_t runs) {
@@ -262,22 +263,24 @@ class RowJudge {
       if (!outcomes.ok()) return false;
       for (const RunOutcome& outcome : *outcomes) NoteBaselineRun(outcome);
     }
-    const std::string without_line = FailureInAnyBuild(row.example.violation);
     row.baseline_runs = runs;
     row.baseline_failures = static_cast<std::uint64_t>(
         std::ranges::count_if(baseline_failures_, [&](const BaselineFailure& failure) {
-          if (failure.index >= runs) return false;
-          if (failure.row == row.name) return true;
-          // A crash at another line may be this one, until it is known to be another.
-          const auto own = own_rows_.find(failure.row);
-          if (own != own_rows_.end()) return own->second.contains(row.name);
-          // So may a crash that this build never shows, and that differs only in its names.
-          return failure.without_line == without_line ||
-                 (std::ranges::count(rows_, failure.row, &FailureRow::name) == 0 &&
-                  failure.handler == row.example.violation->handler &&
-                  MayBeRenamed(failure.row, row.name));
+          return failure.index < runs && IsOfRow(failure, row);
         }));
     return true;
+  }
+
+  bool IsOfRow(const BaselineFailure& failure, const FailureRow& row) const {
+    if (failure.row == row.name) return true;
+    // A crash at another line may be this one, until it is known to be another.
+    const auto own = own_rows_.find(failure.row);
+    if (own != own_rows_.end()) return own->second.contains(row.name);
+    // So may a crash that this build never shows, and that differs only in its names.
+    return failure.without_line == FailureInAnyBuild(row.example.violation) ||
+           (std::ranges::count(rows_, failure.row, &FailureRow::name) == 0 &&
+            failure.handler == row.example.violation->handler &&
+            MayBeRenamed(failure.row, row.name));
   }
 
   void NoteBaselineRun(const RunOutcome& outcome) {
@@ -285,8 +288,8 @@ class RowJudge {
     events_before_.push_back(events_before_.back() + outcome.steps);
     if (!outcome.violation.has_value()) return;
     const std::string row = RowOf(*outcome.violation);
-    baseline_failures_.push_back(
-        {index, row, FailureInAnyBuild(outcome.violation), outcome.violation->handler});
+    baseline_failures_.push_back({index, row, FailureInAnyBuild(outcome.violation),
+                                  outcome.violation->handler, outcome.end});
     for (const auto& [name, kept] : kept_) {
       if (kept.old.contains(setup_.plan.first + index)) own_rows_[row].insert(name);
     }
@@ -296,10 +299,17 @@ class RowJudge {
 
   FailureRates RatesOf(const FailureRow& row) const {
     FailureRates rates = {row.failures, row.runs, row.baseline_failures, row.baseline_runs};
-    for (const FailureRow& other : rows_) rates.masked += &other == &row ? 0 : other.failures;
-    for (const BaselineFailure& failure : baseline_failures_)
-      rates.baseline_masked += failure.index < row.baseline_runs ? 1 : 0;
-    rates.baseline_masked -= row.baseline_failures;
+    // A run that has gone on for longer than any failure of this row has had its chance.
+    Time latest = row.example.end;
+    for (const auto& [run, outcome] : kept_.at(row.name).suspects)
+      latest = std::max(latest, outcome.end);
+    for (const FailureRow& other : rows_)
+      rates.masked += &other != &row && other.example.end <= latest ? other.failures : 0;
+    for (const BaselineFailure& failure : baseline_failures_) {
+      rates.baseline_masked +=
+          failure.index < row.baseline_runs && failure.end <= latest && !IsOfRow(failure, row) ? 1
+                                                                                               : 0;
+    }
     return rates;
   }
 

@@ -1,5 +1,6 @@
 #include "stampede/hunt/baseline/failure_rates.h"
 
+#include <algorithm>
 #include <cmath>
 
 namespace stampede::internal {
@@ -35,7 +36,9 @@ double FailureRates::Likelihood(double ratio) const {
 }
 
 bool FailureRates::HasRisen() const {
-  return Likelihood(1) <= 0.1;
+  // A masked run may have passed the place of this failure, so masking must not make a row old.
+  const FailureRates unmasked = {failures, runs, baseline_failures, baseline_runs};
+  return std::min(Likelihood(1), unmasked.Likelihood(1)) <= 0.1;
 }
 
 bool FailureRates::SeemsAbove(double ratio) const {

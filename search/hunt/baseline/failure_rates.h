@@ -13,8 +13,8 @@ struct FailureRates {
   std::uint64_t runs = 0;
   std::uint64_t baseline_failures = 0;
   std::uint64_t baseline_runs = 0;
-  // Runs that a failure of another row has ended. They do not count towards a rate, or the fix of
-  // a frequent bug would seem to cause the one that it has hidden.
+  // Runs that a failure of another row has ended early. They do not count towards a rate, or the
+  // fix of a frequent bug would seem to cause the one that it has hidden.
   std::uint64_t masked = 0;
   std::uint64_t baseline_masked = 0;
 

@@ -149,6 +149,11 @@ def test_a_fix_is_not_blamed_for_the_bug_that_it_uncovers():
     assert code != 1, rows
 
 
+def test_the_fix_of_a_later_bug_does_not_hide_a_rise():
+    code, rows = verdict("A:0-50@1", "A:97-99@1 B:5-95@2")
+    assert code == 1, rows
+
+
 @pytest.mark.parametrize("rules", ["A:0-80@1", "A:0-35@1"])
 def test_a_rare_old_bug_does_not_excuse_a_frequent_one(rules):
     code, (row,) = verdict(rules, "A:97-99@1")
@@ -169,7 +174,8 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     assert code == 4 and "Cannot tell" in said, said
 
     # A crash of the same shape in another function is another crash.
-    gossips = source.replace("self.{0}[0]", "self.gossip()\n    def gossip(self):\n        self.{0}[0]")
+    call = "self.gossip()\n    def gossip(self):\n        self.{0}[0]"
+    gossips = source.replace("self.{0}[0]", call)
     (tmp_path / "new.py").write_text(gossips.format("peers", 2))
     code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
     assert code == 1 and "New failure" in said, said
