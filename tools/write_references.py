@@ -27,7 +27,7 @@ FAULTS = """# Kinds of faults
 
 This page has the text of `stampede list faults`. `--faults`, `--no-faults` and `--fault-rate` take
 these names. [Faults, knobs and load](profiles.md) says how to choose them, and what a rate counts.
-[Files](files.md), [Sockets](files.md#sockets) and [Liveness](liveness.md#permanent-faults) describe the
+[Files and sockets](files.md) and [Liveness](liveness.md#permanent-faults) describe the
 faults of disks, of connections, and those that last. Only hosted nodes, unchanged programs and
 binaries have files and TCP.
 """

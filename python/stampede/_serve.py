@@ -134,6 +134,7 @@ def _paths_of_project(sources: list[str]) -> list[str]:
     """Leaves out this package, which a baseline shares even if the repository has a copy of it."""
     package = os.path.dirname(os.path.realpath(__file__)) + os.sep
     paths = (os.path.realpath(file) for file in sources)
+    # A name that is not UTF-8 has no form in JSON.
     return [path for path in paths if path.isprintable() and not path.startswith(package)]
 
 
@@ -282,9 +283,7 @@ def serve(
         "eventually": [_described(one) | {"within": n} for one, n in (eventually or {}).items()],
         "leaders": leaders and dataclasses.asdict(leaders),
         "versions": versions and dataclasses.asdict(versions),
-        # A name that is not UTF-8 has no form in JSON.
-        "sources": "STAMPEDE_TAKES_SOURCES" in os.environ
-        and _paths_of_project(sources),
+        "sources": "STAMPEDE_TAKES_SOURCES" in os.environ and _paths_of_project(sources),
     }
     hello |= {key: value for key, value in newer.items() if value}
     if own is not None:
