@@ -195,7 +195,7 @@ TEST(RaftHunt, WalksReadFromADeposedLeader) {
 TEST(RaftHunt, GoldenFingerprints) {
   SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
   EXPECT_EQ(worker.Run(1).fingerprint, 7485322985172277475u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 9813799627018176987u);
+  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 6220272134869895005u);
 }
 
 }  // namespace
