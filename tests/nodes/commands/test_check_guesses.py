@@ -161,7 +161,7 @@ def test_beside_a_history_of_a_usual_name_logs_are_skipped_and_histories_are_not
     assert code == 0 and "2 of 2 files" in said, said
     code, said = stampede("check", ".", "--initial=null", cwd=tmp_path)
     assert code == 1 and "2 of 3 files" in said, said
-    for other in ["run-2.edn", "n1/ops.edn", "history-2.txt"]:
+    for other in ["run-2.edn", "n1/ops.edn", "History-2.txt"]:
         (tmp_path / "a" / other).write_text(history % 5)
     code, said = stampede("check", tmp_path / "a", "--initial=null")
     assert code == 1 and "2 of 5 files" in said, said

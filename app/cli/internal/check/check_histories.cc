@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "stampede/cli/internal/check/check_options.h"
 #include "stampede/cli/internal/check/isolation_report.h"
 #include "stampede/cli/internal/inputs.h"
@@ -95,7 +96,7 @@ bool IsLogOrResult(const std::string& name, bool is_beside) {
   if (name == "results.edn" || name == "test.edn" || name.starts_with("watch")) return true;
   // A node's log may quote its requests, and so look like a history.
   const bool is_log = (name.ends_with(".log") || name.ends_with(".txt")) &&
-                      name.find("history") == std::string::npos;
+                      absl::AsciiStrToLower(name).find("history") == std::string::npos;
   return is_beside && (is_log || std::ranges::count(kUsualNames, name) > 0);
 }
 
