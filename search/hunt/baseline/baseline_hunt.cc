@@ -303,14 +303,28 @@ class RowJudge {
     Time latest = row.example.end;
     for (const auto& [run, outcome] : kept_.at(row.name).suspects)
       latest = std::max(latest, outcome.end);
-    for (const FailureRow& other : rows_)
-      rates.masked += &other != &row && other.example.end <= latest ? other.failures : 0;
+    for (const FailureRow& other : rows_) {
+      if (&other != &row) rates.masked += CountFailuresUntil(latest, other);
+    }
     for (const BaselineFailure& failure : baseline_failures_) {
       rates.baseline_masked +=
           failure.index < row.baseline_runs && failure.end <= latest && !IsOfRow(failure, row) ? 1
                                                                                                : 0;
     }
     return rates;
+  }
+
+  // An estimate from the outcomes that are kept. After a resume there may be none.
+  std::uint64_t CountFailuresUntil(Time latest, const FailureRow& row) const {
+    const auto kept = kept_.find(row.name);
+    if (kept == kept_.end()) return 0;
+    std::uint64_t all = 0;
+    std::uint64_t early = 0;
+    for (const Outcomes* outcomes : {&kept->second.old, &kept->second.suspects}) {
+      all += outcomes->size();
+      for (const auto& [run, outcome] : *outcomes) early += outcome.end <= latest ? 1U : 0U;
+    }
+    return all == 0 ? 0 : row.failures * early / all;
   }
 
   BaselineFails WhatBaselineFails(const FailureRow& row) const {

@@ -149,6 +149,13 @@ def test_a_fix_is_not_blamed_for_the_bug_that_it_uncovers():
     assert code != 1, rows
 
 
+def test_a_frequent_bug_at_varying_times_masks_both_builds_alike():
+    # Both builds fail B equally often. A's first failure is early, and most of the others are late.
+    rules = "B:{}-{}@1x{} A:{}-99@2 A:20-30@0"
+    code, rows = verdict(rules.format(0, 20, 1, 30), rules.format(0, 20, 2, 30), runs=120)
+    assert code != 1, rows
+
+
 def test_the_fix_of_a_later_bug_does_not_hide_a_rise():
     code, rows = verdict("A:0-50@1", "A:97-99@1 B:5-95@2")
     assert code == 1, rows
