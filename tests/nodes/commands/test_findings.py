@@ -140,8 +140,8 @@ def test_a_run_of_many_replicas_shrinks_to_three(tmp_path, defect, seed, actions
 def test_the_same_steps_in_another_order_are_known(tmp_path):
     hunt = "hunt", "vsr", "--defect=primary-keeps-own-log", "--jobs=1", "--corpus", tmp_path
     assert stampede(*hunt, "--seed=1")[0] == 1
-    code, said = stampede(*hunt, "--seed=4", "--runs=4", "--allow-known")
-    assert code == 0 and "Known" in said, said
+    code, said = stampede(*hunt, "--seed=4", "--runs=12", "--allow-known")
+    assert code == 0 and "Known, as" in said, said
 
 
 @pytest.mark.parametrize(
