@@ -8,6 +8,7 @@ namespace stampede {
 void Connectivity::Reset(std::uint16_t replicas, std::uint16_t clients) {
   replicas_ = replicas;
   running_ = ReplicaSet::First(replicas);
+  full_disks_ = {};
   anything_lasts_ = loses_ = false;
   whole_ = true;
   nodes_.assign(std::size_t{replicas} + clients, {running_, running_, running_});
@@ -19,6 +20,7 @@ Connectivity Connectivity::Among(std::uint16_t first, std::uint16_t count) const
   Connectivity among;
   among.replicas_ = count;
   among.running_ = inward(running_);
+  among.full_disks_ = inward(full_disks_);
   among.anything_lasts_ = anything_lasts_;
   among.loses_ = loses_;
   for (std::size_t slot = first; slot < std::size_t{first} + count; ++slot) {
@@ -142,11 +144,14 @@ ReplicaSet LedMajority(ReplicaSet members, const Connectivity& connectivity,
     }
   }
   // A leader that is only slow may stay. If r0 has a slow disk and r0-r2 is cut, r1 keeps following
-  // r0 and refuses to elect r2, so r2 stays behind. r1 makes progress whoever leads.
+  // r0 and refuses to elect r2, so r2 stays behind. r1 makes progress whoever leads, unless
+  // r0's disk is full: then r0 keeps its quorum, but only r1 can store an entry.
   for (const NodeId id : members& connectivity.running()) {
     if (id.index() >= summaries.size() || !summaries[id.index()].leading) continue;
     const ReplicaSet followers = connectivity.ReachedBy(id) & connectivity.HeardBy(id) & members;
-    if (followers.size() > members.size() / 2) majority = majority & followers;
+    if (followers.size() <= members.size() / 2) continue;
+    if ((followers - connectivity.full_disks()).size() <= members.size() / 2) return {};
+    majority = majority & followers;
   }
   return majority;
 }

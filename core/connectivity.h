@@ -29,6 +29,8 @@ class Connectivity {
 
   // The replicas that are neither permanently down nor permanently paused.
   ReplicaSet running() const { return running_; }
+  // Those of them whose disks are permanently full. They may send, but acknowledge no write.
+  ReplicaSet full_disks() const { return full_disks_ & running_; }
   // The replicas that messages of `from` eventually reach.
   ReplicaSet ReachedBy(NodeId from) const { return At(from).reached & running_; }
   // The replicas whose messages eventually reach `to`.
@@ -46,6 +48,7 @@ class Connectivity {
   void AddClientsOf(const Connectivity& all, std::uint16_t first, std::uint16_t clients);
 
   void SetRunning(ReplicaSet running) { running_ = running; }
+  void SetDiskFull(NodeId replica) { full_disks_.Add(replica); }
   void SetLasting() { anything_lasts_ = true; }
   void SetLosing() { loses_ = true; }
   void AssumeLedMajority(bool assumes) { assumes_led_majority_ = assumes; }
@@ -73,6 +76,7 @@ class Connectivity {
 
   std::uint16_t replicas_ = 0;
   ReplicaSet running_;
+  ReplicaSet full_disks_;
   bool anything_lasts_ = false;
   bool whole_ = true;
   bool loses_ = false;

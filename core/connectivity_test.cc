@@ -127,6 +127,21 @@ TEST(ConnectivityTest, ASlowLeaderMayStayAndLeaveBehindThoseThatItCannotReach) {
   EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1, 2}));
 }
 
+TEST(ConnectivityTest, ALeaderMayStayWithAQuorumThatCannotWrite) {
+  std::vector<ReplicaSummary> summaries(3);
+  summaries[0].leading = true;
+  Connectivity net = With(3, {});
+  net.Slow(R(0), R(1));
+  net.Slow(R(0), R(2));
+  net.SetDiskFull(R(0));
+  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1, 2}));
+  net.Cut(R(0), R(2));
+  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({}));
+  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net.Among(0, 3), summaries), Set({}));
+  net.Cut(R(0), R(1));
+  EXPECT_EQ(LedMajority(ReplicaSet::First(3), net, summaries), Set({1, 2}));
+}
+
 TEST(Connectivity, ALossyLinkIsHeardButNotReliedOn) {
   const NodeId r0 = NodeId::Replica(0);
   const NodeId r1 = NodeId::Replica(1);

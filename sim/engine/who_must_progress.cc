@@ -45,6 +45,7 @@ void FindConnectivity(const WhoMustProgress::Scene& scene, Connectivity& connect
   const Duration late(scene.nodes.Timeout().microseconds() / 4);
   const bool needs_slow_node = VotersNeedSlowNode(scene);
   for (std::size_t a = 0; a < slots.nodes(); ++a) {
+    if (a < slots.replicas && faults.node(a).disk_full) connectivity.SetDiskFull(slots.IdOf(a));
     const std::size_t others = a < slots.replicas ? slots.nodes() : slots.replicas;
     for (std::size_t b = 0; b < others; ++b) {
       if (a == b) continue;

@@ -213,3 +213,37 @@ def test_junit_has_what_jenkins_requires(run, tmp_path):  # noqa: F811
     run([PUT])
     suite = ElementTree.fromstring(stampede("run", tmp_path / "s.json", "--format=junit")[1])
     assert suite.get("errors") == "0" and suite[0].get("name").endswith("s.json")
+
+
+def test_permanent_faults_of_disks_and_links_blame_no_correct_protocol(tmp_path):
+    draw = random.Random(5)
+
+    def scenario():
+        replicas = draw.choice([3, 3, 5, 5, 7])
+        nodes = [f"r{number}" for number in range(replicas)]
+
+        def one():  # r0 is most often the leader
+            return draw.choice(["r0", draw.choice(nodes)])
+
+        faults = [
+            draw.choice([{"full-disk": node}] * 3 + [{"slow-disk": node, "by": "80ms"}])
+            for node in sorted({one(), one()})
+        ]
+        for a, b in sorted({tuple(sorted([one(), draw.choice(nodes)])) for _ in nodes}):
+            if a != b:
+                faults.append({"cut": draw.choice([f"{a}<->{b}", f"{a}->{b}", f"{b}->{a}"])})
+        faults = [fault | {"for": "ever", "optional": True} for fault in faults]
+        return {
+            "version": 3,
+            "protocol": draw.choice(["raft", "raft", "vsr"]),
+            "cluster": {"replicas": replicas, "clients": 1},
+            "steps": [{"run": "2s"}, *faults, PUT, {"run": "600ms"}],
+            "expect": "pass",
+        }
+
+    files = count(150, 3000)
+    for number in range(files):
+        (tmp_path / f"{number}.json").write_text(json.dumps(scenario()))
+    code, said = stampede("run", tmp_path, "--in-process")
+    assert code == 0, said
+    assert 0 < said.count("The run halted") < files / 2  # most must still make progress
