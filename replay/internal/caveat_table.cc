@@ -128,6 +128,10 @@ constexpr CaveatRow kCaveatRows[] = {
      "left.", "", FromNotes::kWithRun},
     {CaveatKind::kNoVotes, "no votes", kNothingFound,
      "No node reported a `vote`, so durable-term checked only terms.", "", FromNotes::kNeverMet},
+    {CaveatKind::kUnclearTerm, "unclear term", kNothingFound,
+     "durable-term cannot tell the term of these messages, which a node sent before it reported a new term in the same "
+     "step: $0. It assumed the earlier term. Report a term before sending in it, or put `term` in the body.",
+     "the term of some messages was unclear", FromNotes::kListed},
     {CaveatKind::kNotReady, "not ready", kNothingFound,
      "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
      "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},

@@ -41,6 +41,7 @@ BUGS = [
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-another-field", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-a-ballot", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-in-a-round-and-reports", "durable-term", "starts again", 100, THREE),
     ("terms", "tells-first-in-base64", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-and-reports-last", "durable-term", "starts again in term", 100, THREE),
     ("formats", "reads-only-the-previous", "exception", "format of the disk", 200, THREE),
@@ -91,12 +92,23 @@ def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_pat
         (["terms"], THREE),
         (["terms", "greets-first"], THREE),
         (["terms", "greets-first-with-a-number"], THREE),
+        (["terms", "greets-first-with-a-number-and-writes"], THREE),
         (["formats"], THREE),
     ],
 )
 def test_a_correct_system_passes(words, options):
     code, said = hunt_until(system(*words), count(60, 1000), *options)
     assert code == 0, said
+
+
+@pytest.mark.parametrize(
+    ("variant", "is_unclear"),
+    [("tells-first-in-base64-and-reports", True), ("greets-first", False), ("", False)],
+)
+def test_durable_term_says_when_it_cannot_tell_the_term_of_a_message(variant, is_unclear):
+    _, said = hunt_until(system("terms", variant), 5, *THREE)
+    warning = " ".join(said.split()).partition("durable-term cannot tell the term of")[2]
+    assert ("in the same step: Gossip." in warning) == is_unclear, said
 
 
 @pytest.mark.parametrize(

@@ -258,8 +258,10 @@ class Terms(Ticking):
     def enter(self, term, tell):
         if BUG == "greets-first":  # correct, since it is still in the old term
             self.env.broadcast("Gossip", {"Greeting": "Hello"})
-        if BUG == "greets-first-with-a-number":  # correct, and it reports before it stores
-            self.env.broadcast("Gossip", {"Count": 99})
+        if BUG.startswith("greets-first-with-a-number"):  # correct: it reports before it stores
+            self.env.broadcast("Gossip", {"Count": 99, "Next": term})
+        if BUG.endswith("-and-writes"):
+            self.env.disk.put("greeted", 99)
         self.kept = (max(term, self.kept[0]),)
         encoded = base64.b64encode(self.kept[0].to_bytes(8, "big")).decode()
         orders = {
@@ -268,6 +270,18 @@ class Terms(Ticking):
                 self.keep,
                 tell,
                 self.report,
+            ),
+            "tells-first-in-base64-and-reports": (
+                lambda: self.env.broadcast("Gossip", {"Vote": encoded}),
+                self.report,
+                self.keep,
+                tell,
+            ),
+            "tells-first-in-a-round-and-reports": (
+                lambda: self.env.broadcast("Gossip", {"Votes": [{"Round": self.kept[0]}]}),
+                self.report,
+                self.keep,
+                tell,
             ),
             "tells-first": (self.report, tell, self.keep),
             "tells-first-and-reports-last": (tell, self.keep, self.report),
