@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "stampede/hunt/baseline/failure_rates.h"
@@ -29,21 +30,53 @@ constexpr std::size_t kMaxExaminedRows = 10;
 constexpr std::size_t kSuspectsOfFirstRound = 10;
 constexpr std::size_t kMaxSuspects = 1'000;  // of a round, and in memory for a row
 
-// The code without its identifiers.
-std::string WithoutNames(std::string_view code) {
-  std::string rest;
+// The text in pieces: each identifier, in lower case, and each other letter.
+std::vector<std::string> TokensOf(std::string_view text) {
+  std::vector<std::string> tokens;
   bool is_in_name = false;
-  for (const char letter : code) {
+  for (const char letter : text) {
     const auto byte = static_cast<unsigned char>(letter);
-    is_in_name =
-        letter == '_' || (is_in_name ? absl::ascii_isalnum(byte) : absl::ascii_isalpha(byte));
-    if (!is_in_name) rest += letter;
+    const bool continues = is_in_name && (letter == '_' || absl::ascii_isalnum(byte));
+    is_in_name = continues || letter == '_' || absl::ascii_isalpha(byte);
+    if (!continues) tokens.emplace_back();
+    tokens.back() += absl::ascii_tolower(byte);
   }
-  return rest;
+  return tokens;
+}
+
+// What is left of two names without their common start and end: "slot" and "cell" of read_slot and
+// read_cell, and also of slots and cells.
+using NameChange = std::pair<std::string, std::string>;
+NameChange ChangeOf(std::string one, std::string other) {
+  const auto start = std::ranges::mismatch(one, other).in1 - one.begin();
+  one.erase(one.begin(), one.begin() + start);
+  other.erase(other.begin(), other.begin() + start);
+  while (!one.empty() && !other.empty() && one.back() == other.back()) {
+    one.pop_back();
+    other.pop_back();
+  }
+  return {one, other};
+}
+
+// The changes of names that turn one text into the other. Null if they differ in more than names.
+std::optional<std::set<NameChange>> ChangesOfNames(std::string_view one, std::string_view other) {
+  const std::vector<std::string> before = TokensOf(one);
+  const std::vector<std::string> after = TokensOf(other);
+  if (before.size() != after.size()) return std::nullopt;
+  const auto is_name = [](const std::string& token) {
+    return token[0] == '_' || absl::ascii_isalpha(static_cast<unsigned char>(token[0]));
+  };
+  std::set<NameChange> changes;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    if (before[i] == after[i]) continue;
+    if (!is_name(before[i]) || !is_name(after[i])) return std::nullopt;
+    changes.insert(ChangeOf(before[i], after[i]));
+  }
+  return changes;
 }
 
 // Whether one rename may turn a row "KeyError: in FUNCTION: CODE" into the other: that of the
-// function, or of names in the code.
+// function, of names in the code, or of one word in both.
 bool MayBeRenamed(std::string_view one, std::string_view other) {
   constexpr std::string_view kBeforeFunction = ": in ";
   const std::size_t place = one.find(kBeforeFunction);
@@ -52,9 +85,10 @@ bool MayBeRenamed(std::string_view one, std::string_view other) {
   const std::size_t code = one.find(": ", function);
   const std::size_t other_code = other.find(": ", function);
   if (code == one.npos || other_code == other.npos) return false;
-  return one.substr(0, code) == other.substr(0, other_code)
-             ? WithoutNames(one.substr(code)) == WithoutNames(other.substr(other_code))
-             : one.substr(code) == other.substr(other_code);
+  if (one.substr(code) == other.substr(other_code)) return true;
+  const auto changes = ChangesOfNames(one, other);
+  return changes.has_value() &&
+         (one.substr(0, code) == other.substr(0, other_code) || changes->size() <= 1);
 }
 
 // Keeps the failures of a hunt, and makes the experiments that decide the status of their rows.

@@ -187,6 +187,13 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
     assert code == 1 and "New failure" in said, said
 
+    # One search and replace changes both the function and its code.
+    (tmp_path / "old.py").write_text(gossips.replace("gossip", "read_slot").format("slots", 1))
+    for function, name, expected in [("read_cell", "cells", 4), ("read_cell", "peers", 1)]:
+        (tmp_path / "new.py").write_text(gossips.replace("gossip", function).format(name, 2))
+        code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
+        assert code == expected, said
+
 
 def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path):
     rules, old = "A:0-30@1", "A:30-60@1"
@@ -508,6 +515,7 @@ def test_a_new_type_or_field_is_no_difference(edit, only):
     code, said = jobs("compare", *SHORT, "--runs=4", "--format=json", edit=edit, old="")
     result = json_of("compare", said)
     assert (code, result["identical"], result["only_this_build"]) == (0, 4, only), said
+    assert result["is_abridged"] is False
 
 
 def test_compare_examines_enough_runs_of_a_group_and_still_sees_a_rare_one():
