@@ -41,7 +41,7 @@ BUGS = [
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-another-field", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-in-a-ballot", "durable-term", "starts again in term", 100, THREE),
-    ("terms", "tells-first-in-a-round-and-reports", "durable-term", "starts again", 100, THREE),
+    ("terms", "tells-first-in-a-list-and-reports", "durable-term", "starts again", 100, THREE),
     ("terms", "tells-first-in-base64", "durable-term", "starts again in term", 100, THREE),
     ("terms", "tells-first-and-reports-last", "durable-term", "starts again in term", 100, THREE),
     ("formats", "reads-only-the-previous", "exception", "format of the disk", 200, THREE),

@@ -259,9 +259,9 @@ class Terms(Ticking):
         if BUG == "greets-first":  # correct, since it is still in the old term
             self.env.broadcast("Gossip", {"Greeting": "Hello"})
         if BUG.startswith("greets-first-with-a-number"):  # correct: it reports before it stores
-            self.env.broadcast("Gossip", {"Count": 99, "Next": term})
+            self.env.broadcast("Gossip", {"Count": 99})
         if BUG.endswith("-and-writes"):
-            self.env.disk.put("greeted", 99)
+            self.env.disk.put("greeted", term)
         self.kept = (max(term, self.kept[0]),)
         encoded = base64.b64encode(self.kept[0].to_bytes(8, "big")).decode()
         orders = {
@@ -277,8 +277,8 @@ class Terms(Ticking):
                 self.keep,
                 tell,
             ),
-            "tells-first-in-a-round-and-reports": (
-                lambda: self.env.broadcast("Gossip", {"Votes": [{"Round": self.kept[0]}]}),
+            "tells-first-in-a-list-and-reports": (
+                lambda: self.env.broadcast("Gossip", {"Votes": [{"n": self.kept[0]}]}),
                 self.report,
                 self.keep,
                 tell,
@@ -302,6 +302,11 @@ class Terms(Ticking):
         }
         for act in orders.get(BUG, (self.report, self.keep, tell)):
             act()
+
+    def keep(self):
+        if BUG.endswith("-and-writes"):
+            self.env.disk.put("term", self.kept[0])
+        super().keep()
 
     def report(self):
         self.env.report(term=self.kept[0], leading=self.env.id == 0)
