@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -44,18 +45,15 @@ std::vector<std::string> TokensOf(std::string_view text) {
   return tokens;
 }
 
-// What is left of two names without their common start and end: "slot" and "cell" of read_slot and
-// read_cell, and also of slots and cells.
+// The letters that a name loses and gains. A search and replace does the same to each name.
 using NameChange = std::pair<std::string, std::string>;
-NameChange ChangeOf(std::string one, std::string other) {
-  const auto start = std::ranges::mismatch(one, other).in1 - one.begin();
-  one.erase(one.begin(), one.begin() + start);
-  other.erase(other.begin(), other.begin() + start);
-  while (!one.empty() && !other.empty() && one.back() == other.back()) {
-    one.pop_back();
-    other.pop_back();
-  }
-  return {one, other};
+NameChange ChangeOf(std::string before, std::string after) {
+  std::ranges::sort(before);
+  std::ranges::sort(after);
+  NameChange change;
+  std::ranges::set_difference(before, after, std::back_inserter(change.first));
+  std::ranges::set_difference(after, before, std::back_inserter(change.second));
+  return change;
 }
 
 // The changes of names that turn one text into the other. Null if they differ in more than names.
@@ -97,7 +95,7 @@ class RowJudge {
   RowJudge(OldFailures& baseline, const BaselineHuntSetup& setup)
       : baseline_(baseline), setup_(setup), rows_(setup.rows) {}
 
-  // Repeats the stored suspects from before a resume.
+  // Repeats the stored runs from before a resume. The old ones tell how early their row fails.
   absl::Status Restore() {
     for (FailureRow& row : rows_) {
       // A killed hunt may have heard of runs that it had not counted yet, and now makes again.
@@ -108,11 +106,12 @@ class RowJudge {
         return true;
       });
       for (const FailureRow::Run& run : row.stored) {
-        if (run.is_old || baseline_.is_stopped()) continue;
+        if (baseline_.is_stopped()) continue;
         auto made = baseline_.executor().MakeRun(setup_.runs, run.run_seed);
         if (!made.ok()) return made.status();
-        if (made->outcome.violation.has_value())
-          kept_[row.name].suspects[run.run] = std::move(made->outcome);
+        if (!made->outcome.violation.has_value()) continue;
+        Kept& kept = kept_[row.name];
+        (run.is_old ? kept.old : kept.suspects)[run.run] = std::move(made->outcome);
       }
     }
     std::erase_if(rows_, [](const FailureRow& row) { return row.failures == 0; });
@@ -348,7 +347,7 @@ class RowJudge {
     return rates;
   }
 
-  // An estimate from the outcomes that are kept. After a resume there may be none.
+  // An estimate from the outcomes that are kept.
   std::uint64_t CountFailuresUntil(Time latest, const FailureRow& row) const {
     const auto kept = kept_.find(row.name);
     if (kept == kept_.end()) return 0;

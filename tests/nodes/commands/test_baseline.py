@@ -188,22 +188,38 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     assert code == 1 and "New failure" in said, said
 
     # One search and replace changes both the function and its code.
-    (tmp_path / "old.py").write_text(gossips.replace("gossip", "read_slot").format("slots", 1))
-    for function, name, expected in [("read_cell", "cells", 4), ("read_cell", "peers", 1)]:
+    (tmp_path / "old.py").write_text(gossips.replace("gossip", "read_slot").format("slot_table", 1))
+    for function, name, expected in [
+        ("read_cell", "cell_table", 4),
+        ("read_slot_id", "slot_id_table", 4),
+        ("read_cell", "peer_table", 1),
+    ]:
         (tmp_path / "new.py").write_text(gossips.replace("gossip", function).format(name, 2))
         code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
         assert code == expected, said
 
 
-def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path):
-    rules, old = "A:0-30@1", "A:30-60@1"
-    expected = verdict(rules, old, "-o", tmp_path)
+@pytest.mark.parametrize(
+    ("rules", "old", "runs"),
+    [
+        ("A:0-30@1", "A:30-60@1", {}),
+        # The old bug A ends most runs before B can fail.
+        ("A:20-100@0 B:0-20@1x1", "A:20-100@0 B:0-4@1x2", {"runs": 100}),
+    ],
+)
+def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path, rules, old, runs):
+    expected = verdict(rules, old, "-o", tmp_path, **runs)
     progress = tmp_path / "progress.jsonl"
     state = json.loads(progress.read_text().splitlines()[-1]) | {"ended": False}
-    state["conditions"]["rows"][0]["status"] = "not-compared"
+    state |= {"findings": 0, "recorded": 0}  # the kill came before the rows were judged
+    (tmp_path / "findings.jsonl").write_text("")
+    shutil.rmtree(tmp_path / "groups", ignore_errors=True)
+    for row in state["conditions"]["rows"]:
+        if row["failures"] > row["old_by_seed"]:
+            row["status"] = "not-compared"
     progress.write_text(json.dumps(state) + "\n")
     assert json_of("hunt", stampede("status", tmp_path, "--format=json")[1])["exit_code"] == 4
-    assert verdict(rules, old, "-o", tmp_path, "--resume") == expected
+    assert verdict(rules, old, "-o", tmp_path, "--resume", **runs) == expected
 
 
 def test_an_interrupt_keeps_what_is_known_to_be_new():
