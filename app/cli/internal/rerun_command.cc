@@ -122,14 +122,18 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
 }
 
 // Why it means nothing that the finding's run passes now; "" if it does mean something.
-std::string DoubtAbout(const RecordedFinding& finding, const HuntDescription& hunt,
-                       const ChosenRuns& chosen, const RerunOptions& options,
-                       const CommandContext& context) {
+std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
+                       const HuntDescription& hunt, const ChosenRuns& chosen,
+                       const RerunOptions& options, const CommandContext& context) {
   const internal::StoredCheck check =
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);
   const std::string off = WhyCheckIsOff(*chosen.protocol, check, children.enforced());
   if (!off.empty()) return "A finding is stale. " + off;
+  if (check.invariant == "durable-term" && now.notes.Has(internal::CaveatKind::kUnclearTerm)) {
+    return "durable-term cannot tell the term of some messages. Report a term before sending in "
+           "it, or put `term` in the body.";
+  }
   const auto with = [&](Guarantee one) -> std::optional<Violation> {
     const auto stricter = OpenRunsOfHunt(hunt, options.defect, context, {one});
     if (!stricter.ok()) return std::nullopt;
@@ -171,11 +175,12 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
       if (repeated.failing.empty()) repeated.limits_of_first = finding.limits;
       repeated.failing.push_back({finding.run, std::move(made->outcome)});
     } else {
-      const std::string doubt = has_same_start
-                                    ? DoubtAbout(finding, summary.hunt, chosen, options, context)
-                                    : OneLine(chosen.start) +
-                                          " no longer gives the start that the hunt had, so these "
-                                          "are other runs. Restore it, or hunt again.";
+      const std::string doubt =
+          has_same_start
+              ? DoubtAbout(finding, made->outcome, summary.hunt, chosen, options, context)
+              : OneLine(chosen.start) +
+                    " no longer gives the start that the hunt had, so these "
+                    "are other runs. Restore it, or hunt again.";
       if (!doubt.empty()) repeated.doubts.insert(doubt);
       if (!doubt.empty() || made->outcome.undecided) repeated.undecided.push_back(finding.run_seed);
     }

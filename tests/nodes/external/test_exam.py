@@ -111,6 +111,13 @@ def test_durable_term_says_when_it_cannot_tell_the_term_of_a_message(variant, is
     assert ("in the same step: Gossip." in warning) == is_unclear, said
 
 
+def test_rerun_is_undecided_if_the_term_of_a_message_has_become_unclear(tmp_path):
+    bug = "tells-first-in-base64"
+    assert hunt_until(system("terms", bug), 100, *THREE, "-o", tmp_path)[0] == 1
+    code, said = stampede("rerun", tmp_path, node=system("terms", f"{bug}-and-reports"))
+    assert code == 4 and "cannot tell the term" in said, said
+
+
 @pytest.mark.parametrize(
     ("words", "part", "options"),
     [

@@ -270,6 +270,7 @@ class Terms(Ticking):
                 self.keep,
                 tell,
                 self.report,
+                lambda: self.env.disk.put("view", list(range(9))),
             ),
             "tells-first-in-base64-and-reports": (
                 lambda: self.env.broadcast("Gossip", {"Vote": encoded}),
@@ -305,7 +306,7 @@ class Terms(Ticking):
 
     def keep(self):
         if BUG.endswith("-and-writes"):
-            self.env.disk.put("term", self.kept[0])
+            self.env.disk.put("currentTerm", self.kept[0])
         super().keep()
 
     def report(self):
