@@ -27,6 +27,7 @@ constexpr std::uint64_t kCostOfExamining = 2;
 constexpr std::uint64_t kMinExaminedPerRow = 3;
 constexpr std::uint64_t kMaxExaminedPerRow = 50;
 constexpr std::size_t kMaxExaminedRows = 10;
+constexpr std::size_t kMaxRepeatedOld = 20;  // of a row, after a resume
 // The hunt pauses after this many suspects, then after ten times as many, and so on.
 constexpr std::size_t kSuspectsOfFirstRound = 10;
 constexpr std::size_t kMaxSuspects = 1'000;  // of a round, and in memory for a row
@@ -48,8 +49,10 @@ std::vector<std::string> TokensOf(std::string_view text) {
 // The letters that a name loses and gains. A search and replace does the same to each name.
 using NameChange = std::pair<std::string, std::string>;
 NameChange ChangeOf(std::string before, std::string after) {
-  std::ranges::sort(before);
-  std::ranges::sort(after);
+  for (std::string* name : {&before, &after}) {
+    std::erase(*name, '_');  // slot_id and SlotId
+    std::ranges::sort(*name);
+  }
   NameChange change;
   std::ranges::set_difference(before, after, std::back_inserter(change.first));
   std::ranges::set_difference(after, before, std::back_inserter(change.second));
@@ -95,7 +98,7 @@ class RowJudge {
   RowJudge(OldFailures& baseline, const BaselineHuntSetup& setup)
       : baseline_(baseline), setup_(setup), rows_(setup.rows) {}
 
-  // Repeats the stored runs from before a resume. The old ones tell how early their row fails.
+  // Repeats the stored suspects from before a resume.
   absl::Status Restore() {
     for (FailureRow& row : rows_) {
       // A killed hunt may have heard of runs that it had not counted yet, and now makes again.
@@ -106,12 +109,13 @@ class RowJudge {
         return true;
       });
       for (const FailureRow::Run& run : row.stored) {
-        if (baseline_.is_stopped()) continue;
+        if (run.is_old && old_to_repeat_.count(row.name) < kMaxRepeatedOld)
+          old_to_repeat_.emplace(row.name, run);
+        if (run.is_old || baseline_.is_stopped()) continue;
         auto made = baseline_.executor().MakeRun(setup_.runs, run.run_seed);
         if (!made.ok()) return made.status();
-        if (!made->outcome.violation.has_value()) continue;
-        Kept& kept = kept_[row.name];
-        (run.is_old ? kept.old : kept.suspects)[run.run] = std::move(made->outcome);
+        if (made->outcome.violation.has_value())
+          kept_[row.name].suspects[run.run] = std::move(made->outcome);
       }
     }
     std::erase_if(rows_, [](const FailureRow& row) { return row.failures == 0; });
@@ -168,12 +172,24 @@ class RowJudge {
     Time end;
   };
 
+  // A directory does not keep when its old failures ended their runs, which RatesOf() needs.
+  void RepeatOldFailures() {
+    for (const auto& [row, run] : std::exchange(old_to_repeat_, {})) {
+      if (baseline_.is_stopped()) return;
+      setup_.on_judging();
+      auto made = baseline_.executor().MakeRun(setup_.runs, run.run_seed);
+      if (made.ok() && made->outcome.violation.has_value())
+        kept_[row].old[run.run] = std::move(made->outcome);
+    }
+  }
+
   Judgment JudgeInTurn(std::uint64_t runs) {
     std::vector<FailureRow*> open;
     for (FailureRow& row : rows_) {
       row.runs = runs;
       if (row.failures > row.old_by_seed && !row.stored.empty()) open.push_back(&row);
     }
+    if (!open.empty()) RepeatOldFailures();
     // The rows that the baseline is least known to have come first.
     std::ranges::sort(open, {}, [](const FailureRow* row) {
       return std::pair(row->old_by_seed > 0, row->stored.front().run);
@@ -373,6 +389,7 @@ class RowJudge {
   const BaselineHuntSetup& setup_;
   std::vector<FailureRow>& rows_;
   std::map<std::string, Kept> kept_;                            // by row
+  std::multimap<std::string, FailureRow::Run> old_to_repeat_;   // likewise, from before a resume
   std::map<std::uint64_t, OldFailures::Examination> examined_;  // by run
   // For each run of the baseline, and at the end, the events of all earlier ones.
   std::vector<std::uint64_t> events_before_ = {0};

@@ -192,6 +192,7 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     for function, name, expected in [
         ("read_cell", "cell_table", 4),
         ("read_slot_id", "slot_id_table", 4),
+        ("read_slot_id", "slotIdTable", 4),
         ("read_cell", "peer_table", 1),
     ]:
         (tmp_path / "new.py").write_text(gossips.replace("gossip", function).format(name, 2))
