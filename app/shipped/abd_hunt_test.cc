@@ -92,11 +92,6 @@ TEST(AbdHunt, DisksThatBreakTheirPromiseBreakTheRegister) {
   EXPECT_TRUE(HuntAbd(abd::Defect::kNone, 6, 500, true, nothing).findings.empty());
 }
 
-// Runs are the same on every compiler and build type.
-TEST(AbdHunt, GoldenFingerprint) {
-  EXPECT_EQ(HuntAbd(abd::Defect::kNone, 5, 100).totals.fingerprint, 10255230484200891875u);
-}
-
 // A check that had to give up is counted, and is not taken for one that found nothing.
 TEST(AbdHunt, CountsRunsThatAreUndecided) {
   struct GivesUp : AbdInvariants {

@@ -191,12 +191,5 @@ TEST(RaftHunt, WalksReadFromADeposedLeader) {
             "linearizability");
 }
 
-// See protocols/vsr_hunt_test.cc.
-TEST(RaftHunt, GoldenFingerprints) {
-  SwarmWorker<Raft, RaftInvariants> worker({}, RaftInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 7485322985172277475u);
-  EXPECT_EQ(HuntRaft<Raft>(5, 100).totals.fingerprint, 6220272134869895005u);
-}
-
 }  // namespace
 }  // namespace stampede

@@ -2,6 +2,8 @@
 // each situation that it allows in some run. An observer that knows no strategy is the judge.
 #include <algorithm>
 #include <array>
+#include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <gmock/gmock.h>
 #include <map>
@@ -17,6 +19,7 @@
 
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/runs/hunt.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/protocols/shipped.h"
 #include "stampede/replay/readable.h"
 #include "stampede/scenarios/scenario.h"
@@ -190,6 +193,32 @@ TEST(DefaultHunts, FireLongTimersWithoutLongJumps) {
   const std::set<std::string> seen = SeenInHunt("raft", slow, 100);
   EXPECT_TRUE(seen.contains("clock-jump"));
   EXPECT_FALSE(seen.contains("a jump beyond the budget"));
+}
+
+// The `fingerprint` of `stampede hunt PROTOCOL --runs 500 --seed 11 --format json`.
+std::uint64_t FingerprintOfDefaultHunt(const std::string& protocol) {
+  const auto runs = ShippedDriver(protocol).Open({}).value();
+  HuntPlan plan{.seed = 11, .runs = 500};
+  FitPlanTo(*runs, plan);
+  std::set<Strategy> strategies;
+  for (std::uint64_t run = 0; run < plan.runs; ++run)
+    strategies.insert(runs->StrategyOf(plan.SeedOf(run)));
+  for (std::size_t i = 0; i < kStrategyCount; ++i) {
+    const auto strategy = static_cast<Strategy>(i);
+    EXPECT_TRUE(ShareOf(strategy) == 0 || strategies.contains(strategy))
+        << "choose a seed whose runs include " << EnumName(strategy);
+  }
+  const std::atomic<bool> stop{false};
+  const auto new_worker = [&] { return runs->NewWorker(); };
+  return Hunt(plan, new_worker, stop, {}, std::chrono::milliseconds(100)).totals.fingerprint;
+}
+
+// The same with every compiler and build type. A commit that changes a rule of a protocol or a
+// random draw of a strategy changes these values, and says why.
+TEST(DefaultHunts, HaveTheirGoldenFingerprints) {
+  EXPECT_EQ(FingerprintOfDefaultHunt("vsr"), 15017370647404902711u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("raft"), 14200812801942914564u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("abd"), 18110718289528700887u);
 }
 
 // A worker forks where it can, and Record() makes each run from its start.

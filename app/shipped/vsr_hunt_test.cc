@@ -303,15 +303,5 @@ TEST(Determinism, AWorldThatServedOtherRunsGivesTheSameOnes) {
   EXPECT_EQ(used.Run(7).fingerprint, fresh.Run(7).fingerprint);
 }
 
-// The same on gcc and clang, debug and release, today and in a year. A change that means to alter
-// what runs do (a rule of the protocol, a draw of the swarm) alters these values and says so.
-TEST(Determinism, GoldenFingerprints) {
-  SwarmWorker<Vsr, VsrInvariants> worker({}, VsrInvariants());
-  EXPECT_EQ(worker.Run(1).fingerprint, 15320410661366710618u);
-  EXPECT_EQ(worker.Run(2).fingerprint, 7033322118082030267u);
-  EXPECT_EQ(worker.Run(18446744073709551615u).fingerprint, 9654351895873485836u);
-  EXPECT_EQ(HuntVsr({.seed = 5, .runs = 100}).totals.fingerprint, 15279269392291595124u);
-}
-
 }  // namespace
 }  // namespace stampede

@@ -52,6 +52,18 @@ case $way in
     ;;
 esac
 
+# What the hunt of the correct store prints on any machine. A commit that changes a value says why.
+case $way in
+  pure) golden='"fingerprint":"PLACEHOLDER"' ;;
+  hosted) golden='"fingerprint":"PLACEHOLDER"' ;;
+  unchanged) golden='"fingerprint":"PLACEHOLDER"' ;;
+  python) golden='"fingerprint":"2487820933230960848"' ;;
+  go) golden='"fingerprint":"17737866899714615518"' ;;
+  # Their fingerprints cover system calls, which depend on the compiler and on the build of Python.
+  binary) golden='"events":67110,.*"virtual_microseconds":95454814,' ;;
+  maelstrom) golden='"events":58213,.*"virtual_microseconds":1033202915,' ;;
+esac
+
 failed=0
 # expect TITLE CODE PATTERN DEFECT OPTION...: the hunt exits with CODE, and prints PATTERN.
 expect() {
@@ -77,7 +89,7 @@ finds() {
   expect "finds $1" 1 "VIOLATION $2" "$1" --runs 5000
 }
 
-expect "passes the correct store" 0 "" none --runs $clean_runs
+expect "passes the correct store, in its golden runs" 0 "$golden" none --runs $clean_runs --format json
 expect "notices each saboteur" 0 "" none --runs 200 --sabotage
 for bug in "${of_safety[@]}"; do
   finds "$bug" linearizability
