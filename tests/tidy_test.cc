@@ -295,21 +295,6 @@ Complaints ArrowsBackUp(const File& file) {
   return complaints;
 }
 
-// Only the programs of users include the headers of compat/.
-Complaints FormerPaths(const std::vector<File>& files) {
-  std::set<std::string> there;
-  for (const File& file : files) there.insert(file.path);
-  Complaints complaints;
-  for (const File& file : files) {
-    for (const Include& include : QuotedIncludes(file)) {
-      if (!include.prefixed || there.contains(include.path) || include.path.starts_with("compat/"))
-        continue;
-      complaints.push_back({file.path, include.line, include.path + " has moved"});
-    }
-  }
-  return complaints;
-}
-
 Complaints CrowdedFolders(const std::vector<File>& files) {
   constexpr int kMost = 50;
   std::map<std::string, int> counts;
@@ -449,8 +434,7 @@ bool IsStale(std::string word, const std::string& beside, const std::set<std::st
   if (paths.contains(word) || paths.contains(beside + word)) return false;
   const std::string first = Folder(word);
   if (first == "stampede")
-    return !std::filesystem::exists(Root() / "include" / word) &&
-           !paths.contains("include/compat/include/" + word) && IsHeader(word);
+    return !std::filesystem::exists(Root() / "include" / word) && IsHeader(word);
   if (has_folder && (paths.contains(first) || Folders().contains(first))) return true;
   // Manuals and examples also name the files of the reader's own project.
   const bool is_manual = beside.empty() || beside == "docs/" || beside.starts_with("examples/");
@@ -510,9 +494,6 @@ TEST(SourceTree, KeepsToTheRooms) {
 }
 TEST(SourceTree, HasLayersInsideHunt) {
   ExpectNone(ArrowsBackUp);
-}
-TEST(SourceTree, UsesNoFormerPath) {
-  ExpectNone(FormerPaths(Files()));
 }
 TEST(SourceTree, HasNoCrowdedFolder) {
   ExpectNone(CrowdedFolders(Files()));
@@ -651,8 +632,6 @@ TEST(RulesOfFolders, Fire) {
   EXPECT_THAT(ArrowsBackUp({"hunt/process/a.cc", text}), SizeIs(1));
   EXPECT_THAT(ArrowsBackUp({"hunt/folder/a.cc", text}), IsEmpty());
   EXPECT_THAT(ArrowsBackUp({"hunt/a.cc", "#include \"stampede/hunt/known/a.h\"\n"}), SizeIs(1));
-  EXPECT_THAT(FormerPaths({{"cli/a.cc", text}}), SizeIs(1));
-  EXPECT_THAT(FormerPaths({{"cli/a.cc", text}, {"hunt/runs/hunt.h", ""}}), IsEmpty());
   EXPECT_THAT(CrowdedFolders(std::vector<File>(51, {"sim/a.h", ""})), SizeIs(1));
   EXPECT_THAT(CrowdedFolders(std::vector<File>(50, {"sim/a.h", ""})), IsEmpty());
 }

@@ -133,7 +133,7 @@ def unit_outside_the_build(files: list[str]) -> Unit:
     # Examples include from their top. What all templates share includes a template's header.
     above = Path(files[0]).parent.parent
     folders = [above, above / "include", Path("app/cli/templates/request-reply")]
-    flags = [standard, "-Wall", "-Wextra", "-Iinclude", "-Iinclude/compat/include"]
+    flags = [standard, "-Wall", "-Wextra", "-Iinclude"]
     flags += local_includes(files)
     if files[0].endswith(HEADERS):  # a main file is expected to use what it defines
         flags += ["-Wno-unused-function", "-Wno-unused-const-variable"]

@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/compat/aliases.h"
 #include "stampede/core/defect.h"
 #include "stampede/core/network.h"
 #include "stampede/core/settings/setting_info.h"

@@ -24,6 +24,6 @@ def test_log_entries_and_invariants_may_have_any_names(tmp_path):
         words = rf"(?<!seen\.)\b({'|'.join(NAMES)})\b"
         header.write_text(re.sub(words, lambda word: NAMES[word[0]], header.read_text()))
     assert "class Agreement" in (tmp_path / "ledger/ledger_invariants.h").read_text()
-    folders = tmp_path / "ledger", ROOT / "include", ROOT / "include/compat/include"
+    folders = tmp_path / "ledger", ROOT / "include"
     command = ["c++", "-std=c++20", "-fsyntax-only", *(f"-I{one}" for one in folders), "-xc++", "-"]
     subprocess.run(command, input=ALL_LOG_CHECKS, text=True, check=True)

@@ -1,6 +1,0 @@
-#ifndef STAMPEDE_INVARIANTS_CONSISTENCY_FINDING_H_
-#define STAMPEDE_INVARIANTS_CONSISTENCY_FINDING_H_
-
-#include "stampede/histories/consistency.h"  // IWYU pragma: export
-
-#endif  // STAMPEDE_INVARIANTS_CONSISTENCY_FINDING_H_
