@@ -15,7 +15,6 @@
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/kinds.h"
 #include "stampede/core/node_id.h"
-#include "stampede/core/run_context.h"
 
 namespace stampede {
 namespace internal {
@@ -32,18 +31,10 @@ enum class FieldFault {
 
 // A type that defines its own comparison, hash and text.
 template <class T>
-concept SelfDescribed = std::equality_comparable<T> &&(
-                            requires(const T& value, Hasher& hasher) { value.AddTo(hasher); } ||
-                            requires(const T& value, Hasher& hasher, RunContext run) {
-                              value.AddTo(hasher, run);
-                            }) &&
-                        (
-                            requires(const T& value) {
-                              { value.ToString() } -> std::same_as<std::string>;
-                            } ||
-                            requires(const T& value, RunContext run) {
-                              { value.ToString(run) } -> std::same_as<std::string>;
-                            });
+concept SelfDescribed = std::equality_comparable<T> && requires(const T& value, Hasher& hasher) {
+  value.AddTo(hasher);
+  { value.ToString() } -> std::same_as<std::string>;
+};
 
 template <class T>
 concept PointerLike = std::is_pointer_v<T> || std::is_null_pointer_v<T> ||

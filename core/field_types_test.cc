@@ -16,7 +16,6 @@
 #include "absl/container/btree_set.h"
 #include "absl/container/inlined_vector.h"
 #include "stampede/core/enum_names.h"
-#include "stampede/core/equal.h"
 #include "stampede/core/field_type.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
@@ -136,12 +135,11 @@ TEST(FieldTypes, AllOfTheListWork) {
 
 TEST(FieldTypes, EqualityAndFingerprintSeeEachOfThem) {
   const All all = Filled();
-  EXPECT_TRUE(Equal(all, Filled()));
+  EXPECT_TRUE(all == Filled());
   EXPECT_EQ(Fingerprint(all), Fingerprint(Filled()));
   std::set<std::uint64_t> fingerprints{Fingerprint(all)};
   for (const All& other : OneFieldDifferent()) {
     EXPECT_FALSE(other == all) << Show(other);
-    EXPECT_FALSE(Equal(other, all)) << Show(other);
     fingerprints.insert(Fingerprint(other));
   }
   EXPECT_EQ(fingerprints.size(), 1 + All::FieldNames().size());
@@ -231,29 +229,26 @@ INSTANTIATE_TEST_SUITE_P(
                 "/replicas: expected replicas r0 to r63"}),
     [](const auto& test) { return std::string(test.param.name); });
 
-// A message that names its text by a number; the store that knows the texts would be the run's.
-struct Interned {
+// Its digest and its text do not follow from its member.
+struct Opaque {
   int number = 0;
-  void AddTo(Hasher& hasher, const RunContext&) const { hasher.Add(std::uint64_t{7}); }
-  std::string ToString(const RunContext&) const { return "the text"; }
-  bool EqualTo(const Interned&, const RunContext&) const { return true; }
-  friend bool operator==(const Interned&, const Interned&) = default;
+  void AddTo(Hasher& hasher) const { hasher.Add(std::uint64_t{7}); }
+  std::string ToString() const { return "the text"; }
+  friend bool operator==(const Opaque&, const Opaque&) = default;
 };
 struct Carrier {
-  std::vector<std::optional<Interned>> texts;
+  std::vector<std::optional<Opaque>> texts;
   STAMPEDE_FIELDS(Carrier, texts)
 };
 
-TEST(RunContext, ReachesTypesThatAskForItHoweverDeep) {
+TEST(FieldTypes, OwnDigestAndTextAreUsedAtAnyDepth) {
   static_assert(FieldType<Carrier>);
-  const RunContext run;
-  const Carrier a{{Interned{1}}};
-  const Carrier b{{Interned{2}}};
+  const Carrier a{{Opaque{1}}};
+  const Carrier b{{Opaque{2}}};
   EXPECT_FALSE(a == b);
-  EXPECT_TRUE(Equal(a, b, run));
-  EXPECT_EQ(Fingerprint(a, run), Fingerprint(b, run));
-  EXPECT_EQ(Show(a, run), "Carrier{texts [the text]}");
-  EXPECT_EQ(JsonLine(ToJson(a, run)), R"({"texts":["the text"]})");
+  EXPECT_EQ(Fingerprint(a), Fingerprint(b));
+  EXPECT_EQ(Show(a), "Carrier{texts [the text]}");
+  EXPECT_EQ(JsonLine(ToJson(a)), R"({"texts":["the text"]})");
 }
 
 }  // namespace

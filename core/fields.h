@@ -28,10 +28,6 @@
 // A class with its own digest has
 //   void AddTo(Hasher&) const          adds all that operator== compares
 //   std::string ToString() const       one line
-// If it refers to data of the run (run_context.h), it has, instead or in addition,
-//   void AddTo(Hasher&, const RunContext&) const
-//   std::string ToString(const RunContext&) const
-//   bool EqualTo(const T&, const RunContext&) const
 #ifndef STAMPEDE_CORE_FIELDS_H_
 #define STAMPEDE_CORE_FIELDS_H_
 

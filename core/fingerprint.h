@@ -13,22 +13,19 @@
 #include "stampede/core/internal/kinds.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
-#include "stampede/core/run_context.h"
 #include "stampede/core/versions.h"
 
 namespace stampede {
 
 template <class T>
-std::uint64_t Fingerprint(const T& value, const RunContext& run = {});
+std::uint64_t Fingerprint(const T& value);
 
 // Adds `value` to `hasher`. A type with its own digest (such as a log's chain hash) defines `void
-// AddTo(Hasher&) const`, or `void AddTo(Hasher&, const RunContext&) const` if it needs the run.
-// Other types are hashed by their structure. Linear in the size of the value.
+// AddTo(Hasher&) const`. Other types are hashed by their structure. Linear in the size of the
+// value.
 template <class T>
-inline void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run = {}) {
-  if constexpr (requires { value.AddTo(hasher, run); }) {
-    value.AddTo(hasher, run);
-  } else if constexpr (requires { value.AddTo(hasher); }) {
+inline void AddFingerprint(Hasher& hasher, const T& value) {
+  if constexpr (requires { value.AddTo(hasher); }) {
     value.AddTo(hasher);
   } else if constexpr (std::is_enum_v<T> || std::is_integral_v<T>) {
     hasher.Add(static_cast<std::uint64_t>(value));
@@ -46,24 +43,23 @@ inline void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run
     hasher.Add(std::string_view(value));
   } else if constexpr (kIsOptional<T>) {
     hasher.Add(std::uint64_t{value.has_value()});
-    if (value.has_value()) AddFingerprint(hasher, *value, run);
+    if (value.has_value()) AddFingerprint(hasher, *value);
   } else if constexpr (kIsVariant<T>) {
     hasher.Add(std::uint64_t{value.index()});
-    internal::Visit([&](const auto& alternative) { AddFingerprint(hasher, alternative, run); },
-                    value);
+    internal::Visit([&](const auto& alternative) { AddFingerprint(hasher, alternative); }, value);
   } else if constexpr (kIsTuple<T>) {
-    std::apply([&](const auto&... part) { (AddFingerprint(hasher, part, run), ...); }, value);
+    std::apply([&](const auto&... part) { (AddFingerprint(hasher, part), ...); }, value);
   } else if constexpr (Sequence<T>) {
     hasher.Add(std::uint64_t{std::ranges::size(value)});
-    for (const auto& element : value) AddFingerprint(hasher, element, run);
+    for (const auto& element : value) AddFingerprint(hasher, element);
   } else if constexpr (HasAddedFields<T>) {
     // An added field counts only where it differs from its default. So a program that lacks the
     // field has the same fingerprints, in its records and in the chains of its logs.
     std::size_t place = 0;
     const auto add = [&](const auto& field, const auto& absent) {
-      if (kFieldVersions<T>[place++] == 1) return AddFingerprint(hasher, field, run);
-      const std::uint64_t own = Fingerprint(field, run);
-      if (own == Fingerprint(absent, run)) return;
+      if (kFieldVersions<T>[place++] == 1) return AddFingerprint(hasher, field);
+      const std::uint64_t own = Fingerprint(field);
+      if (own == Fingerprint(absent)) return;
       static constexpr auto kNames = T::FieldNames();
       hasher.Add(kNames[place - 1]);
       hasher.Add(own);
@@ -74,14 +70,14 @@ inline void AddFingerprint(Hasher& hasher, const T& value, const RunContext& run
     });
   } else if constexpr (!std::same_as<T, std::monostate>) {
     static_assert(HasFields<T>, "give the type a STAMPEDE_FIELDS list");
-    WithFields(value, [&](const auto&... field) { (AddFingerprint(hasher, field, run), ...); });
+    WithFields(value, [&](const auto&... field) { (AddFingerprint(hasher, field), ...); });
   }
 }
 
 template <class T>
-std::uint64_t Fingerprint(const T& value, const RunContext& run) {
+std::uint64_t Fingerprint(const T& value) {
   Hasher hasher;
-  AddFingerprint(hasher, value, run);
+  AddFingerprint(hasher, value);
   return hasher.value();
 }
 

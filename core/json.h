@@ -23,7 +23,6 @@
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/internal/value_reader.h"
 #include "stampede/core/internal/value_writer.h"
-#include "stampede/core/run_context.h"
 
 namespace stampede {
 
@@ -44,7 +43,7 @@ absl::Status ReadFromJson(const Json& json, const std::string& where,
 // A type can give tools structured data instead of its ToString(): it defines `AsData() const`,
 // which returns a value with a field list or of another type that converts to JSON.
 template <class T>
-Json ToJson(const T& value, const RunContext& = {}) {
+Json ToJson(const T& value) {
   return internal::WrittenJson(
       [&](internal::ValueWriter& out) { internal::WriteValue(out, value); });
 }
@@ -53,8 +52,7 @@ Json ToJson(const T& value, const RunContext& = {}) {
 // is an error that gives its location as a JSON pointer. `where` is the location of `json` itself.
 // After an error `value` is unspecified.
 template <class T>
-absl::Status FromJson(const Json& json, T& value, const std::string& where = "",
-                      const RunContext& = {}) {
+absl::Status FromJson(const Json& json, T& value, const std::string& where = "") {
   return internal::ReadFromJson(json, where,
                                 [&](internal::ValueReader& in) { internal::ReadValue(in, value); });
 }

@@ -17,7 +17,6 @@
 #include "stampede/core/internal/kinds.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
-#include "stampede/core/run_context.h"
 
 namespace stampede {
 
@@ -62,12 +61,8 @@ void ShowField(TextWriter& out, std::size_t begin, std::string_view name, const 
 template <class T>
 [[gnu::noinline]] void ShowTo(TextWriter& out, const T& value) {
   if constexpr (requires {
-                  { value.ToString(RunContext()) } -> std::same_as<std::string>;
+                  { value.ToString() } -> std::same_as<std::string>;
                 }) {
-    out.Append(value.ToString(RunContext()));
-  } else if constexpr (requires {
-                         { value.ToString() } -> std::same_as<std::string>;
-                       }) {
     out.Append(value.ToString());
   } else if constexpr (std::same_as<T, bool>) {
     out.Append(value ? "true" : "false");
@@ -134,13 +129,12 @@ template <class T>
 
 }  // namespace internal
 
-// One line of text for `value`. A type can define its own text with `std::string ToString() const`,
-// or `std::string ToString(const RunContext&) const` if it needs the run. A type with many fields
-// that usually have their defaults can declare `static constexpr bool kShowsWhatDiffers = true`.
-// Fields that equal those of T() are then omitted. A field whose IsPlain() returns true is always
-// omitted. Times are in microseconds.
+// One line of text for `value`. A type can define its own text with `std::string ToString() const`.
+// A type with many fields that usually have their defaults can declare `static constexpr bool
+// kShowsWhatDiffers = true`. Fields that equal those of T() are then omitted. A field whose
+// IsPlain() returns true is always omitted. Times are in microseconds.
 template <class T>
-std::string Show(const T& value, const RunContext& = {}) {
+std::string Show(const T& value) {
   internal::TextWriter out;
   internal::ShowTo(out, value);
   return std::move(out).Take();

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
-#include "stampede/core/equal.h"
 #include "stampede/core/field_type.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/json.h"
@@ -59,7 +58,6 @@ TEST(RealFields, AreEqualIfTheirBitsAre) {
       const auto right = SuspicionsWith(values[j]);
       for (std::size_t place = 0; place < left.size(); ++place) {
         EXPECT_EQ(left[place] == right[place], i == j) << Show(left[place]) << Show(right[place]);
-        EXPECT_EQ(Equal(left[place], right[place]), i == j) << Show(left[place]);
         EXPECT_EQ(Fingerprint(left[place]) == Fingerprint(right[place]), i == j);
         Suspicion read;
         ASSERT_TRUE(FromJson(*ParseJson(JsonLine(ToJson(left[place]))), read).ok());

@@ -23,7 +23,6 @@
 #include "stampede/core/internal/visit.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/payload.h"
-#include "stampede/core/run_context.h"
 
 namespace stampede::internal {
 
@@ -173,10 +172,7 @@ void WriteDefault(ValueWriter& out) {
 template <class T>
 void WriteOwnDigest([[maybe_unused]] ValueWriter& out, [[maybe_unused]] const T& value) {
   [[maybe_unused]] Hasher hasher;
-  if constexpr (requires { value.AddTo(hasher, RunContext()); }) {
-    value.AddTo(hasher, RunContext());
-    out.Digest(hasher.value());
-  } else if constexpr (requires { value.AddTo(hasher); }) {
+  if constexpr (requires { value.AddTo(hasher); }) {
     value.AddTo(hasher);
     out.Digest(hasher.value());
   }
@@ -244,11 +240,6 @@ template <class T>
     WithFields(value,
                [&](const auto&... field) { ((out.Key(*name++), WriteValue(out, field)), ...); });
     out.End();
-  } else if constexpr (requires {
-                         { value.ToString(RunContext()) } -> std::same_as<std::string>;
-                       }) {
-    WriteOwnDigest(out, value);
-    out.String(value.ToString(RunContext()));
   } else if constexpr (requires {
                          { value.ToString() } -> std::same_as<std::string>;
                        }) {

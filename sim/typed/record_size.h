@@ -12,7 +12,6 @@
 #include "stampede/core/hash.h"
 #include "stampede/core/internal/kinds.h"
 #include "stampede/core/internal/visit.h"
-#include "stampede/core/run_context.h"
 
 namespace stampede::internal {
 
@@ -22,9 +21,7 @@ template <class T>
   [[maybe_unused]] const auto sum = [](const auto&... part) {
     return (std::size_t{0} + ... + CountHashedElements(part));
   };
-  if constexpr (
-      requires(Hasher & hasher) { value.AddTo(hasher); } ||
-      requires(Hasher & hasher) { value.AddTo(hasher, RunContext()); }) {
+  if constexpr (requires(Hasher & hasher) { value.AddTo(hasher); }) {
     return 0;
   } else if constexpr (TextLike<T>) {
     return value.size() / 8;
