@@ -14,13 +14,13 @@ add_custom_target(stampede_page_template DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/pag
 stampede_library(report
   HEADERS
     causal_past.h facts.h markup.h named_in_text.h operations.h other_formats.h page.h page_data.h
-    plain_words.h recorded_run.h report_of_run.h report_recorder.h scenario_in_run.h state_changes.h svg_picture.h
+    plain_words.h recorded_run.h report_of_run.h report_recorder.h scenario_in_run.h svg_picture.h
     internal/change_text.h internal/line_chooser.h internal/run_events.h internal/state_differences.h
     internal/text_width.h internal/timeline.h internal/timeline_recorder.h
     internal/timeline_calls.h internal/timeline_rule.h
   SOURCES
     causal_past.cc facts.cc markup.cc named_in_text.cc operations.cc other_formats.cc page.cc
-    page_data.cc plain_words.cc report_of_run.cc report_recorder.cc scenario_in_run.cc state_changes.cc svg_picture.cc
+    page_data.cc plain_words.cc report_of_run.cc report_recorder.cc scenario_in_run.cc svg_picture.cc
     ${CMAKE_CURRENT_BINARY_DIR}/page_template.cc
     internal/change_text.cc internal/line_chooser.cc internal/state_differences.cc
     internal/text_width.cc internal/timeline_recorder.cc internal/timeline_rows.cc internal/timeline_rule.cc

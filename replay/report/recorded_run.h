@@ -40,7 +40,7 @@ struct Step {
   ReplicaSummary summary;  // of a replica, after the step
   bool changed = true;     // the step changed the node's state
   // Both are JSON, or "" if details are not kept. `detail` has the node's clock, input, effects and
-  // log, as object fields without the braces. `state` has the changes (see StateChanges).
+  // log, as object fields without the braces. `state` has the changes (see StateChangesText).
   std::string detail;
   std::string state;
   std::string input_text = {};  // the start of `text`: the input with its content

@@ -1,9 +1,8 @@
-#include "stampede/replay/report/state_changes.h"
-
 #include <gtest/gtest.h>
 #include <string>
 
 #include "stampede/core/json.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::report {
 namespace {
@@ -45,10 +44,8 @@ struct Case {
   const char* changes;
 };
 
-// Between braces, nlohmann/json takes two pairs that begin with strings for an object.
 TEST(StateChanges, AreListsEvenIfPathAndValueLookLikeFields) {
-  const Json now = Json::parse(R"({"a": {"b": ["x", 1]}})");
-  EXPECT_EQ(StateChanges(Json::parse(R"({"a": {}})"), now).dump(), R"([[["a","b"],["x",1]]])");
+  EXPECT_EQ(StateChangesText(R"({"a":{}})", R"({"a":{"b":["x",1]}})"), R"([[["a","b"],["x",1]]])");
 }
 
 TEST(StateChanges, SayWhatIsNewAndWhatIsGone) {
@@ -66,9 +63,9 @@ TEST(StateChanges, SayWhatIsNewAndWhatIsGone) {
        }) {
     Json before = *ParseJson(c.before);
     const Json now = *ParseJson(c.now);
-    const Json changes = StateChanges(before, now);
-    EXPECT_EQ(JsonLine(changes), c.changes) << c.before << " -> " << c.now;
-    Apply(changes, before);
+    const std::string changes = StateChangesText(JsonLine(before), JsonLine(now));
+    EXPECT_EQ(changes, c.changes) << c.before << " -> " << c.now;
+    Apply(*ParseJson(changes), before);
     EXPECT_EQ(before, now) << c.changes;
   }
 }
