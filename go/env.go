@@ -163,7 +163,7 @@ func (e *Env) Syncing() bool {
 func (e *Env) mustBeChecked(method string) {
 	if e.check != current.checks {
 		current.refuse(fmt.Sprintf("an invariant calls Env.%s of node %d, which Stampede has not told", method, e.ID),
-			"The Env is that of a node that has crashed, or the command is older than this package.")
+			"The Env is that of a node that has crashed.")
 	}
 }
 

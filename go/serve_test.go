@@ -164,7 +164,7 @@ func TestInvariantsSeeTheClockAndSyncsOfEachNode(t *testing.T) {
 	}
 	got := strings.Split(out.String(), "\n")[3:]
 	expect(t, got[0], `"what":"3ms false true"`)
-	expect(t, got[1], `"do":"exception"`, "older than this package")
+	expect(t, got[1], `"do":"exception"`, "a node that has crashed")
 }
 
 func TestATimerIsNeverEarly(t *testing.T) {

@@ -273,8 +273,7 @@ def serve(
         "behaviour": behaviour,
         "build": _build(sources),
     }
-    # An older command refuses these keys, so they stand only where they are needed.
-    newer = {
+    optional = {
         "promise": promise,
         "guarantees": _names(guarantees),
         "lease": round(lease * 1e6),
@@ -283,9 +282,9 @@ def serve(
         "eventually": [_described(one) | {"within": n} for one, n in (eventually or {}).items()],
         "leaders": leaders and dataclasses.asdict(leaders),
         "versions": versions and dataclasses.asdict(versions),
-        "sources": "STAMPEDE_TAKES_SOURCES" in os.environ and _paths_of_project(sources),
+        "sources": _paths_of_project(sources),
     }
-    hello |= {key: value for key, value in newer.items() if value}
+    hello |= {key: value for key, value in optional.items() if value}
     if own is not None:
         hello |= _keys_of_own(own)
     # Stampede shows each printed line with its step.

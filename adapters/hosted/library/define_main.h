@@ -19,7 +19,7 @@
 #include "stampede/hosted/library/library_node.h"
 #include "stampede/testing/main.h"
 
-// Older projects lack this, and Rust's node is borrowed during a call.
+// A library must opt in. One in Rust cannot, because its node is borrowed during a call.
 #ifndef STAMPEDE_STATUS_IS_REENTRANT
 #define STAMPEDE_STATUS_IS_REENTRANT false
 #endif
