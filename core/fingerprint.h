@@ -58,8 +58,8 @@ inline void AddFingerprint(Hasher& hasher, const T& value) {
     std::size_t place = 0;
     const auto add = [&](const auto& field, const auto& absent) {
       if (kFieldVersions<T>[place++] == 1) return AddFingerprint(hasher, field);
-      const std::uint64_t own = Fingerprint(field);
-      if (own == Fingerprint(absent)) return;
+      const std::uint64_t own = stampede::Fingerprint(field);
+      if (own == stampede::Fingerprint(absent)) return;
       static constexpr auto kNames = T::FieldNames();
       hasher.Add(kNames[place - 1]);
       hasher.Add(own);
