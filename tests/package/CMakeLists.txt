@@ -16,6 +16,7 @@ endfunction()
 
 package_test(Install install "")
 set_tests_properties(package.Install PROPERTIES FIXTURES_SETUP installed)
+package_test(Headers headers installed)
 package_test(PkgConfig pkg_config installed)
 package_test(Coverage coverage installed)
 package_test(Components components installed)
