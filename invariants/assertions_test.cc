@@ -11,7 +11,6 @@
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/shrink/shrink.h"
-#include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/run.h"
 
 namespace stampede {
@@ -97,7 +96,7 @@ TEST(Assertions, AreViolationsNamedAfterTheirClaims) {
 
 TEST(Assertions, WhatTheStepAskedForDoesNotLeave) {
   RunOptions<Relay> options;
-  stampede::Run<Relay, QuietAdversary, InvariantSet<Relay>> run;
+  stampede::Run<Relay, InvariantSet<Relay>> run;
   run.Start(options, 1);
   // One number is under way at any time, and the step that fails would pass it on.
   ASSERT_EQ(run.Finish().ending, Ending::kViolation);

@@ -1,8 +1,8 @@
 stampede_library(sim
   HEADERS
-    command.h hunt_settings.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
+    command.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
     caveat_kind.h check_marks.h guarantee_table.h line_kind.h run_notes.h traits_of_runs.h
-    performance.h run_totals.h sabotage.h swarm_worker.h workload_choice.h world.h
+    performance.h run_totals.h sabotage.h workload_choice.h world.h
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
@@ -23,7 +23,7 @@ stampede_library(sim
     engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
     faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h faults/fault_table.h
     faults/faults.h faults/patterns.h faults/profile.h faults/spare.h faults/stalls.h faults/struck_by.h
-    typed/network.h typed/node_disk.h typed/own_classes.h typed/protocol_checks.h typed/protocol_nodes.h
+    typed/network.h typed/node_disk.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/record_size.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
     guarantee_table.cc names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc

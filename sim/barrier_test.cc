@@ -59,7 +59,7 @@ TEST(Barrier, HoldsMessagesButNoTimersAndNothingSentAtOnce) {
   options.cluster.replicas = 2;
   options.disk_latency = Milliseconds(10);
   options.network.ordered = true;
-  World<Writer, QuietAdversary> world;
+  World<Writer> world;
   world.Start(options, 1);
   const auto heard_until = [&](Duration end) {
     while (world.AdvanceBefore(Time() + end, [](const auto&) {})) {

@@ -3,34 +3,22 @@
 #include <gtest/gtest.h>
 #include <memory>
 #include <string>
-#include <utility>
 
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/invariants/vsr/invariants.h"
+#include "stampede/protocols/test_drivers.h"
 #include "stampede/protocols/vsr_driver.h"
-#include "stampede/protocols/vsr_runs.h"
 #include "stampede/replay/driver/protocol_driver.h"
-#include "stampede/sim/adversaries/swarm_adversary.h"
-#include "stampede/sim/hunt_settings.h"
 #include "stampede/sim/run.h"
 
 namespace stampede {
 namespace {
 
-// As hunts make them.
 using HuntedRun = stampede::Run<Vsr, VsrInvariants>;
 
-AnyAdversary SwarmOf(std::uint64_t seed, const RunOptions<Vsr>& options) {
-  auto swarm = std::make_unique<SwarmAdversary>();
-  swarm->Start(seed, ShapeOf(options));
-  return AnyAdversary(std::move(swarm));
-}
-
 std::unique_ptr<HuntedRun> Begin(std::uint64_t seed) {
-  const RunOptions<Vsr> options = DrawRunOptions(seed, HuntSettings<Vsr>());
   auto run = std::make_unique<HuntedRun>();
-  run->adversary() = SwarmOf(seed, options);
-  run->Start(options, seed);
+  StartSwarmRun(seed, *run);
   return run;
 }
 
@@ -68,9 +56,7 @@ TEST_P(ForkTest, IsNotTouchedByWhatTheOriginalIsUsedForNext) {
   auto original = Begin(GetParam());
   Steps(*original, 700);
   HuntedRun fork = *original;
-  const RunOptions<Vsr> other = DrawRunOptions(GetParam() + 1, HuntSettings<Vsr>());
-  original->adversary() = SwarmOf(GetParam() + 1, other);
-  original->Start(other, GetParam() + 1);
+  StartSwarmRun(GetParam() + 1, *original);
   for (bool goes_on = true; goes_on;) {
     goes_on = original->Step();
     goes_on |= fork.Step();

@@ -1,4 +1,4 @@
-// Interfaces for observing a run: its messages, faults, commands and steps.
+// Interfaces for observing a run: its messages, faults and commands.
 #ifndef STAMPEDE_SIM_OBSERVER_H_
 #define STAMPEDE_SIM_OBSERVER_H_
 
@@ -13,9 +13,6 @@
 #include "stampede/sim/names.h"
 
 namespace stampede {
-
-template <class P>
-struct Observation;
 
 // Why a message never arrived.
 enum class Loss : std::uint8_t { kDropped, kCut, kReceiverDown, kConnectionBroken };
@@ -46,14 +43,6 @@ class WorldObserver {
   virtual void OnHeal(const FaultState& /*lasting*/) {}
   // A command is about to be carried out.
   virtual void OnCommand(const Command&, Time /*now*/) {}
-};
-
-// Sees each step of a Run, after it was checked and before its effects leave.
-template <class P>
-class StepObserver {
- public:
-  virtual ~StepObserver() = default;
-  virtual void OnStep(const Observation<P>& seen) = 0;
 };
 
 // Forwards calls to an observer, if one is set. A copy starts without an observer, so a fork does
@@ -98,22 +87,6 @@ class ObserverRef {
 
  private:
   WorldObserver* observer_ = nullptr;
-};
-
-// An ObserverRef that also forwards steps.
-template <class P>
-class StepObserverRef : public ObserverRef {
- public:
-  void Set(WorldObserver* observer, StepObserver<P>* steps) {
-    ObserverRef::Set(observer);
-    steps_ = steps;
-  }
-  void OnStep(const Observation<P>& seen) {
-    if (observes() && steps_ != nullptr) steps_->OnStep(seen);
-  }
-
- private:
-  StepObserver<P>* steps_ = nullptr;  // ignored unless observes()
 };
 
 }  // namespace stampede

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "stampede/sim/adversaries/swarm_adversary.h"
-#include "stampede/sim/hunt_settings.h"
+#include "stampede/sim/engine/draw_options.h"
 #include "stampede/sim/test_world.h"
 
 namespace stampede {
@@ -160,13 +160,14 @@ TEST_F(OrderedNetworkTest, ByHandTheOldestIsDeliveredFirst) {
 TEST(OrderedNetwork, TheSwarmReordersNothing) {
   std::uint64_t lost = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    HuntSettings<Echo> settings;
+    AnyHuntSettings settings = SwarmSettings<Echo>();
     settings.profile.ordered = true;
     settings.profile.latency = {Microseconds(100), Milliseconds(3)};
-    const RunOptions<Echo> options = DrawRunOptions(seed, settings);
-    World<Echo, SwarmAdversary> world;
-    world.adversary().Start(seed, ShapeOf(options));
-    world.Start(options, seed);
+    const auto options = DrawnOptions(seed, settings);
+    World<Echo> world;
+    auto& swarm = SetAdversary<SwarmAdversary>(world);
+    swarm.Start(seed, ShapeOf(*options));
+    world.Start(ProtocolOptions<Echo>::Of(*options), seed);
     while (world.steps() < 2'000 && world.Advance([](const auto&) {})) {
     }
     for (std::size_t r = 0; r < world.replicas().size(); ++r) {
@@ -175,8 +176,8 @@ TEST(OrderedNetwork, TheSwarmReordersNothing) {
           << seed;
       if (!heard.empty()) lost += heard.back() - heard.size();
     }
-    EXPECT_EQ(world.adversary().counts()[static_cast<std::size_t>(FaultKind::kDuplicate)], 0u);
-    EXPECT_EQ(world.adversary().counts()[static_cast<std::size_t>(FaultKind::kReorder)], 0u);
+    EXPECT_EQ(swarm.counts()[static_cast<std::size_t>(FaultKind::kDuplicate)], 0u);
+    EXPECT_EQ(swarm.counts()[static_cast<std::size_t>(FaultKind::kReorder)], 0u);
   }
   EXPECT_GT(lost, 1'000u);
 }
@@ -189,10 +190,10 @@ struct OrderedEcho : Echo {
 TEST(OrderedNetwork, IsDeclaredOrChosen) {
   static_assert(NetworkOf<Echo>() == Network::kUnordered);
   static_assert(NetworkOf<OrderedEcho>() == Network::kOrdered);
-  HuntSettings<Echo> settings;
-  EXPECT_FALSE(DrawRunOptions(1, settings).network.ordered);
+  AnyHuntSettings settings = SwarmSettings<Echo>();
+  EXPECT_FALSE(DrawnOptions(1, settings)->settings().network.ordered);
   settings.profile.ordered = true;
-  EXPECT_TRUE(DrawRunOptions(1, settings).network.ordered);
+  EXPECT_TRUE(DrawnOptions(1, settings)->settings().network.ordered);
 }
 
 }  // namespace

@@ -28,17 +28,9 @@ namespace stampede {
 // Conclude.
 //
 // A run is a value: a copy is a fork, which continues independently on the same thread.
-//
-// Further arguments name a program's own adversary, driver and observer classes: see
-// typed/own_classes.h.
-template <class P, class... Own>
-class Run;
-
 template <class P, class Checks>
-class Run<P, Checks> : public CheckedRun {
+class Run : public CheckedRun {
  public:
-  using TheWorld = World<P>;
-
   Run() { Attach(world_, checks_); }
   Run(const Run& other) : CheckedRun(other), checks_(other.checks_), world_(other.world_) {
     Attach(world_, checks_);
@@ -46,8 +38,7 @@ class Run<P, Checks> : public CheckedRun {
   Run& operator=(const Run&) = delete;
   ~Run() override = default;
 
-  // Set these before Start(). The run owns its adversary, checks and driver.
-  StepObserverRef<P>& observer() { return world_.observer(); }
+  // Set the checks before Start(). The run owns its adversary, checks and driver.
   Checks& checks() { return checks_.get(); }
   const Checks& checks() const { return checks_.get(); }
 
@@ -63,14 +54,12 @@ class Run<P, Checks> : public CheckedRun {
     });
   }
 
-  const TheWorld& world() const { return world_; }
-  TheWorld& mutable_world() { return world_; }
+  const World<P>& world() const { return world_; }
+  World<P>& mutable_world() { return world_; }
 
  private:
-  void ShowStep() override { world_.observer().OnStep(ProtocolNodes<P>::Observe(world_)); }
-
   ProtocolChecks<P, Checks> checks_;
-  TheWorld world_;
+  World<P> world_;
 };
 
 }  // namespace stampede

@@ -137,11 +137,6 @@ class AnyRunDriver {
   void SetRun(RunControl* run) { run_ = run; }
   RunDriver* get() { return driver_.get(); }
   DriverAct Next() { return driver_ == nullptr ? DriverAct::kPassed : driver_->Next(*run_); }
-  // The overload that typed/own_classes.h calls on a driver.
-  template <class R>
-  DriverAct Next(R&) {
-    return Next();
-  }
   void AfterStep() {
     if (driver_ != nullptr) driver_->AfterStep(*run_);
   }

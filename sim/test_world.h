@@ -1,4 +1,4 @@
-// Shared by tests of the World: a scripted adversary, and a fixture with a World of Echo.
+// Shared by tests of the World: drawn options, a scripted adversary, and a World of Echo.
 #ifndef STAMPEDE_SIM_TEST_WORLD_H_
 #define STAMPEDE_SIM_TEST_WORLD_H_
 
@@ -8,14 +8,35 @@
 #include <memory>
 #include <vector>
 
+#include "stampede/sim/engine/draw_options.h"
 #include "stampede/sim/faults/decisions.h"
 #include "stampede/sim/test_echo_protocol.h"
+#include "stampede/sim/typed/protocol_options.h"
 #include "stampede/sim/world.h"
 
 namespace stampede {
 
 // The index of Tick in Echo::Message.
 inline constexpr std::uint8_t kTickType = 2;
+
+// The settings of a hunt of P with the strategy `swarm`.
+template <class P>
+AnyHuntSettings SwarmSettings() {
+  AnyHuntSettings settings;
+  settings.base = std::make_shared<ProtocolOptions<P>>();
+  settings.replicas = {3, 5, 7};
+  settings.clients = {1, 2, 3, 4};
+  settings.fault_events = 2000;
+  settings.strategy = Strategy::kSwarm;
+  return settings;
+}
+
+inline std::unique_ptr<AnyOptions> DrawnOptions(std::uint64_t seed,
+                                                const AnyHuntSettings& settings) {
+  std::unique_ptr<AnyOptions> options = settings.base->Clone();
+  DrawOptions(seed, settings, *options);
+  return options;
+}
 
 // An adversary whose decisions the test supplies.
 class Scripted final : public Adversary {
@@ -48,10 +69,15 @@ class Scripted final : public Adversary {
   }
 };
 
+// Gives `world` a new adversary of type A, and returns it.
+template <class A>
+A& SetAdversary(AnyWorld& world) {
+  world.adversary() = AnyAdversary(std::make_unique<A>());
+  return static_cast<A&>(world.adversary().get());
+}
+
 class WorldTest : public testing::Test {
  protected:
-  using TheWorld = World<Echo, Scripted>;
-
   WorldTest() {
     options_.cluster.replicas = 2;
     options_.cluster.clients = 1;
@@ -80,8 +106,8 @@ class WorldTest : public testing::Test {
   }
 
   RunOptions<Echo> options_;
-  TheWorld world_;
-  Scripted& adversary_ = world_.adversary();
+  World<Echo> world_;
+  Scripted& adversary_ = SetAdversary<Scripted>(world_);
   std::vector<Time> returned_;
 };
 

@@ -9,8 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "stampede/sim/hunt_settings.h"
+#include "stampede/sim/engine/draw_options.h"
 #include "stampede/sim/test_echo_protocol.h"
+#include "stampede/sim/test_world.h"
 #include "stampede/sim/workload_choice.h"
 
 namespace stampede {
@@ -81,12 +82,12 @@ struct Sharded : Echo {
 };
 
 TEST(GroupSizes, ManyWalksGiveOneGroupTwoMoreReplicas) {
-  HuntSettings<Sharded> settings;
+  AnyHuntSettings settings = SwarmSettings<Sharded>();
   settings.strategy = Strategy::kWalks;
   const auto count_runs = [&](int first, int second) {
     int runs = 0;
     for (std::uint64_t i = 0; i < 1'000; ++i) {
-      const GroupSizes sizes = DrawRunOptions(i, settings).cluster.groups;
+      const GroupSizes sizes = DrawnOptions(i, settings)->shape().groups;
       runs += sizes[0] == 1 && sizes[1] == first && sizes[2] == second ? 1 : 0;
     }
     return runs;
@@ -102,7 +103,7 @@ TEST(Mix, IsDrawnForEachRun) {
   std::map<std::string, int> runs;
   std::map<std::size_t, int> sizes;
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
-    const auto mix = DrawRunOptions(seed, HuntSettings<Mixed>()).workload.mix;
+    const auto mix = DrawnOptions(seed, SwarmSettings<Mixed>())->settings().workload.mix;
     ++sizes[mix.size()];
     for (const auto& [kind, weight] : mix) {
       ++runs[kind];
@@ -115,10 +116,10 @@ TEST(Mix, IsDrawnForEachRun) {
   EXPECT_GT(sizes[1], 0);
   EXPECT_GT(sizes[3], 0);
 
-  HuntSettings<MixedByItself> by_itself;
-  EXPECT_TRUE(DrawRunOptions(1, by_itself).workload.mix.empty());
+  AnyHuntSettings by_itself = SwarmSettings<MixedByItself>();
+  EXPECT_TRUE(DrawnOptions(1, by_itself)->settings().workload.mix.empty());
   by_itself.workload.mix = WorkloadChoice::Mix::kDrawn;
-  EXPECT_FALSE(DrawRunOptions(1, by_itself).workload.mix.empty());
+  EXPECT_FALSE(DrawnOptions(1, by_itself)->settings().workload.mix.empty());
 }
 
 TEST(Mix, OfKindsThatThereAreNotIsRefused) {

@@ -26,12 +26,8 @@
 
 namespace stampede {
 
-// `Own` names a program's own adversary and observer classes: see typed/own_classes.h.
-template <Protocol P, class... Own>
-class World;
-
 template <Protocol P>
-class World<P> : public AnyWorld {
+class World : public AnyWorld {
  public:
   using Message = typename P::Message;
   // Called after each step, before the step's effects leave the node.
@@ -46,8 +42,6 @@ class World<P> : public AnyWorld {
   }
   World& operator=(World&&) noexcept = default;
   ~World() override = default;
-
-  StepObserverRef<P>& observer() { return Nodes::Of(nodes()).observer(); }
 
   // Begins a run. REQUIRES: Validate(options) is OK. `seed` is used only in the message of a failed
   // check.
@@ -90,7 +84,5 @@ class World<P> : public AnyWorld {
 };
 
 }  // namespace stampede
-
-#include "stampede/sim/typed/own_classes.h"  // IWYU pragma: export
 
 #endif  // STAMPEDE_SIM_WORLD_H_

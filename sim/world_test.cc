@@ -279,7 +279,7 @@ TEST_F(DirectedTest, HealingLetsEverythingGoByItself) {
 
 TEST_F(WorldTest, ACopyOfAWorldGoesOnByItself) {
   Run(Milliseconds(5));
-  TheWorld fork = world_;
+  World<Echo> fork = world_;
   GoOn(Milliseconds(5));
   while (fork.AdvanceBefore(world_.now(), [](const auto&) {})) {
   }

@@ -11,7 +11,7 @@
 #include "stampede/core/parts/composed.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/harness/test_system.h"
-#include "stampede/sim/swarm_worker.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
 
 namespace stampede::harness::final_reads_test {
 
@@ -208,23 +208,24 @@ Hunted Hunt(const WorkloadSpec& workload, Flaw planted, std::uint64_t runs,
             Sabotage sabotage = Sabotage::kNone) {
   chosen = workload;
   flaw = planted;
-  HuntSettings<P> settings;
-  settings.replicas = {3};
-  settings.clients = {2, 3};
-  settings.fault_events = planted == Flaw::kIsSlow ? 60 : 150;
-  settings.sabotage = sabotage;
-  SwarmWorker<P, typename InvariantsOf<P>::Type> worker(settings, {});
+  const RunChoices choices{.replicas = {3},
+                           .clients = {2, 3},
+                           .fault_events = planted == Flaw::kIsSlow ? 60u : 150u,
+                           .strategy = Strategy::kSwarm,
+                           .sabotage = sabotage};
+  const TypedProtocolDriver<P> driver;
+  const auto worker = driver.Open(choices).value()->NewWorker();
   Hunted hunted;
   for (std::uint64_t seed = 1; seed <= runs && hunted.violation.empty(); ++seed) {
-    const RunOutcome outcome = worker.Run(seed);
+    const RunOutcome outcome = worker->Run(seed);
     if (!outcome.violation.has_value()) continue;
     hunted.violation = outcome.violation->invariant + ": " + outcome.violation->summary;
     for (const std::string& detail : outcome.violation->details) hunted.violation += "\n" + detail;
   }
-  for (const CheckTally& check : worker.totals().checks) {
+  for (const CheckTally& check : worker->totals().checks) {
     if (check.unit == kUnitOfFinalReads) hunted.final_reads = check.tally.times;
   }
-  hunted.answers = worker.totals().answers;
+  hunted.answers = worker->totals().answers;
   return hunted;
 }
 

@@ -5,39 +5,34 @@
 #include <optional>
 #include <ostream>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "stampede/core/abd/abd.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/invariants/abd/invariants.h"
 #include "stampede/invariants/vsr/invariants.h"
-#include "stampede/protocols/abd_runs.h"
-#include "stampede/protocols/vsr_runs.h"
-#include "stampede/sim/adversaries/swarm_adversary.h"
+#include "stampede/protocols/test_drivers.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/sim/faults/fault_kinds.h"
-#include "stampede/sim/swarm_worker.h"
+#include "stampede/sim/run.h"
 #include "tests/print_defect.h"
+
+STAMPEDE_DECLARE_CHECKS(stampede::Abd);
 
 namespace stampede {
 
 namespace {
 
-HuntResult HuntAbd(abd::Defect defect, std::uint64_t seed, std::uint64_t runs,
-                   bool beyond_fault_model = false, const AbdInvariants& checks = {}) {
-  HuntSettings<Abd> settings;
-  settings.config.defect = defect;
-  settings.beyond_fault_model = beyond_fault_model;
-  HuntPlan plan;
-  plan.seed = seed;
-  plan.runs = runs;
-  plan.jobs = 2;
+HuntResult HuntAbd(const SeededRuns& runs, std::uint64_t seed, std::uint64_t count) {
+  const HuntPlan plan{.seed = seed, .runs = count, .jobs = 2};
   const std::atomic<bool> stop{false};
-  return Hunt(
-      plan, [&] { return std::make_unique<SwarmWorker<Abd, AbdInvariants>>(settings, checks); },
-      stop, {}, std::chrono::milliseconds(100));
+  const auto new_worker = [&] { return runs.NewWorker(); };
+  return Hunt(plan, new_worker, stop, {}, std::chrono::milliseconds(100));
 }
 
 TEST(AbdHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
-  const HuntResult result = HuntAbd(abd::Defect::kNone, 1, 3'000);
+  const HuntResult result = HuntAbd(*RunsOf<Abd>({.strategy = Strategy::kSwarm}), 1, 3'000);
   for (const Finding& finding : result.findings) {
     ADD_FAILURE() << finding.outcome.seed << ": " << finding.outcome.violation->summary;
   }
@@ -57,10 +52,10 @@ TEST(AbdHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
 class AbdDefectTest : public testing::TestWithParam<DefectInfo> {};
 
 TEST_P(AbdDefectTest, IsCaughtByLinearizability) {
-  const auto defect = ParseEnum<abd::Defect>(GetParam().name);
-  ASSERT_TRUE(defect.has_value());
+  const auto runs =
+      RunsOf<Abd>({.defect = std::string(GetParam().name), .strategy = Strategy::kSwarm});
   for (std::uint64_t seed = 2; seed <= 4; ++seed) {
-    const HuntResult result = HuntAbd(*defect, seed, 100'000);
+    const HuntResult result = HuntAbd(*runs, seed, 100'000);
     ASSERT_FALSE(result.findings.empty());
     const Violation& violation = *result.findings[0].outcome.violation;
     EXPECT_EQ(violation.invariant, GetParam().invariant);
@@ -77,19 +72,23 @@ INSTANTIATE_TEST_SUITE_P(Abd, AbdDefectTest,
                            return name;
                          });
 
-// ABD promises nothing where disks lie, so the command disables its invariants there: then nothing
-// is reported.
+// ABD promises nothing where disks lie, so its driver refuses such a hunt. This driver claims that
+// all invariants hold there.
 TEST(AbdHunt, DisksThatBreakTheirPromiseBreakTheRegister) {
-  const HuntResult result = HuntAbd(abd::Defect::kNone, 6, 20'000, /*beyond_fault_model=*/true);
+  auto table = internal::TableOf<Abd>(internal::NewDeclaredChecks<Abd>());
+  auto& promised = table.holds_beyond_fault_model.emplace();
+  for (const InvariantInfo& info : AbdInvariants::List()) promised.push_back(info.name);
+  const auto driver = internal::NewDriver(std::move(table));
+  RunChoices choices{.beyond_fault_model = true};
+  const HuntResult result = HuntAbd(*driver->Open(choices).value(), 6, 20'000);
   ASSERT_FALSE(result.findings.empty());
   EXPECT_EQ(result.findings[0].outcome.violation->invariant, "linearizability");
-  AbdInvariants nothing;
-  EXPECT_FALSE(nothing.Disable("moo"));
-  for (const char* name : {"linearizability", "progress", "convergence"}) {
-    EXPECT_TRUE(nothing.Disable(name));
-  }
-  EXPECT_EQ(nothing.disabled().size(), 3u);
-  EXPECT_TRUE(HuntAbd(abd::Defect::kNone, 6, 500, true, nothing).findings.empty());
+  choices.disable = {"moo"};
+  EXPECT_FALSE(driver->Open(choices).ok());
+  choices.disable = {"linearizability", "progress", "convergence"};
+  const auto unchecked = driver->Open(choices).value();
+  EXPECT_EQ(unchecked->disabled().size(), 3u);
+  EXPECT_TRUE(HuntAbd(*unchecked, 6, 500).findings.empty());
 }
 
 // A check that had to give up is counted, and is not taken for one that found nothing.
@@ -97,39 +96,38 @@ TEST(AbdHunt, CountsRunsThatAreUndecided) {
   struct GivesUp : AbdInvariants {
     bool undecided() const { return true; }
   };
-  SwarmWorker<Abd, GivesUp> worker({}, GivesUp());
-  for (std::uint64_t seed = 1; seed <= 3; ++seed) worker.Run(seed);
-  EXPECT_EQ(worker.totals().undecided, 3u);
-  RunTotals sum = worker.totals();
-  sum.Add(worker.totals());
+  const TypedProtocolDriver<Abd, GivesUp> driver;
+  const auto worker = driver.Open({.strategy = Strategy::kSwarm}).value()->NewWorker();
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) worker->Run(seed);
+  EXPECT_EQ(worker->totals().undecided, 3u);
+  RunTotals sum = worker->totals();
+  sum.Add(worker->totals());
   EXPECT_EQ(sum.undecided, 6u);
 }
 
 // Copies the checks at a step, and goes on to ask the copy, too.
-struct CopiesChecks : NoObserver {
-  void OnStep(const Observation<Abd>& seen) {
+struct CopiesChecks : AbdInvariants {
+  bool CheckAfterStep(const Observation<Abd>& seen) {
+    const bool holds = AbdInvariants::CheckAfterStep(seen);
     if (copy.has_value()) {
       EXPECT_TRUE(copy->CheckAfterStep(seen)) << copy->violation().summary;
     } else if (seen.step == 500) {
-      copy = *original;
+      copy = static_cast<const AbdInvariants&>(*this);
     }
+    return holds;
   }
-  const AbdInvariants* original = nullptr;
   std::optional<AbdInvariants> copy;
 };
 
 // States are values: a copy of the checks goes its own way. Both follow the run to its end here;
 // what one sees must not be told to the other.
 TEST(AbdHunt, ChecksCanBeCopiedInTheMiddleOfARun) {
-  const RunOptions<Abd> options = DrawRunOptions(7, HuntSettings<Abd>());
-  stampede::Run<Abd, SwarmAdversary, AbdInvariants, NoRunDriver, CopiesChecks> run;
-  run.adversary().Start(7, ShapeOf(options));
-  run.observer().original = &run.checks();
-  run.Start(options, 7);
+  stampede::Run<Abd, CopiesChecks> run;
+  StartSwarmRun(7, run);
   const RunOutcome outcome = run.Finish();
   ASSERT_FALSE(outcome.violation.has_value()) << outcome.violation->summary;
-  ASSERT_TRUE(run.observer().copy.has_value());
-  EXPECT_TRUE(run.observer().copy->settled());
+  ASSERT_TRUE(run.checks().copy.has_value());
+  EXPECT_TRUE(run.checks().copy->settled());
 }
 
 // Looks at the history for the first time when a brief one has long dropped its beginning.
@@ -146,15 +144,14 @@ struct ReadsHistoryLate {
 };
 
 TEST(AbdHunt, AnInvariantThatAsksLateGetsTheWholeHistory) {
-  using Checks = InvariantSet<Abd, ReadsHistoryLate>;
-  HuntSettings<Abd> settings;
-  settings.fault_events = 10'000'000;
-  SwarmWorker<Abd, Checks> worker(settings, Checks());
-  const RunOutcome outcome = worker.Run(1);
+  const TypedProtocolDriver<Abd, InvariantSet<Abd, ReadsHistoryLate>> driver;
+  const RunChoices choices{.fault_events = 10'000'000, .strategy = Strategy::kSwarm};
+  const auto worker = driver.Open(choices).value()->NewWorker();
+  const RunOutcome outcome = worker->Run(1);
   ASSERT_TRUE(outcome.violation.has_value());
   EXPECT_EQ(outcome.violation->summary, "all");
-  EXPECT_EQ(worker.totals().runs, 1u);
-  EXPECT_EQ(worker.totals().events, outcome.steps);
+  EXPECT_EQ(worker->totals().runs, 1u);
+  EXPECT_EQ(worker->totals().events, outcome.steps);
 }
 
 // The witness and the search agree: with the commit order hidden from it, linearizability finds
@@ -162,9 +159,10 @@ TEST(AbdHunt, AnInvariantThatAsksLateGetsTheWholeHistory) {
 struct SearchedVsr : InvariantSet<Vsr, Linearizability<Vsr, /*kSearchAlways=*/true>> {};
 
 TEST(VsrHistories, AreLinearizableToTheSearchToo) {
-  SwarmWorker<Vsr, SearchedVsr> worker({}, SearchedVsr());
+  const TypedProtocolDriver<Vsr, SearchedVsr> driver;
+  const auto worker = driver.Open({.strategy = Strategy::kSwarm}).value()->NewWorker();
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    const RunOutcome outcome = worker.Run(seed);
+    const RunOutcome outcome = worker->Run(seed);
     EXPECT_FALSE(outcome.violation.has_value()) << seed << ": " << outcome.violation->summary;
   }
 }

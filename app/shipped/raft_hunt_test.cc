@@ -14,9 +14,8 @@
 #include "stampede/core/raft/raft_of.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/invariants/raft/invariants.h"
-#include "stampede/protocols/raft_runs.h"
+#include "stampede/protocols/test_drivers.h"
 #include "stampede/sim/faults/fault_kinds.h"
-#include "stampede/sim/swarm_worker.h"
 #include "tests/hard_defects.h"
 #include "tests/known_runs.h"
 #include "tests/print_defect.h"
@@ -26,23 +25,15 @@ namespace stampede {
 namespace {
 
 template <class P>
-HuntResult HuntRaft(std::uint64_t seed, std::uint64_t runs,
-                    raft::Defect defect = raft::Defect::kNone, HuntSettings<P> settings = {},
-                    const typename InvariantsOf<P>::Type& invariants = {},
+HuntResult HuntRaft(std::uint64_t seed, std::uint64_t count,
+                    raft::Defect defect = raft::Defect::kNone, RunChoices choices = {},
                     std::uint64_t first = 0) {
-  settings.config.defect = defect;
-  settings.strategy.reset();
-  HuntPlan plan;
-  plan.portfolio = true;
-  plan.seed = seed;
-  plan.first = first;
-  plan.runs = runs;
-  plan.jobs = 2;
+  choices.defect = EnumName(defect);
+  const auto runs = RunsOf<P>(choices);
+  const HuntPlan plan{.seed = seed, .runs = count, .jobs = 2, .first = first, .portfolio = true};
   const std::atomic<bool> stop{false};
-  using Worker = SwarmWorker<P, typename InvariantsOf<P>::Type>;
-  return Hunt(
-      plan, [&] { return std::make_unique<Worker>(settings, invariants); }, stop, {},
-      std::chrono::milliseconds(100));
+  const auto new_worker = [&] { return runs->NewWorker(); };
+  return Hunt(plan, new_worker, stop, {}, std::chrono::milliseconds(100));
 }
 
 TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
@@ -65,11 +56,9 @@ TEST(RaftHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
 // Clients crash so often in these runs that they give up more than 64 operations, and one of the
 // first is decided after that.
 TEST(RaftHunt, TheLogExplainsReadsOfOperationsThatWereGivenUpLongAgo) {
-  HuntSettings<Raft> settings;
-  settings.replicas = {5};
-  settings.clients = {4};
-  SwarmWorker<Raft, RaftInvariants> worker(settings, RaftInvariants());
-  for (const std::uint64_t seed : {654u, 5'792u}) EXPECT_FALSE(worker.Run(seed).undecided) << seed;
+  const auto worker =
+      RunsOf<Raft>({.replicas = {5}, .clients = {4}, .strategy = Strategy::kSwarm})->NewWorker();
+  for (const std::uint64_t seed : {654u, 5'792u}) EXPECT_FALSE(worker->Run(seed).undecided) << seed;
 }
 
 // What a user writes to replicate a state machine of his own.
@@ -130,21 +119,16 @@ class RaftDefectTest : public testing::TestWithParam<DefectInfo> {};
 // Reports that turned out to be harmless, under the conditions in which they are: what clients see
 // stays right. An invariant that counts copies or compares logs sees them, as it should.
 void ExpectHarmless(raft::Defect defect) {
-  HuntSettings<Raft> settings;
-  settings.overrides.emplace_back([](raft::Config& config) {
-    config.reads = raft::ReadMode::kIndex;
-    config.group_operations = 0;
-  });
-  settings.workload.mix = WorkloadChoice::Mix::kFixed;
-  settings.workload.weights = {{"put", 1}, {"get", 1}, {"append", 1}};
-  if (defect == raft::Defect::kHalfIsEnough) settings.replicas = {4};
-  RaftInvariants invariants;
-  for (const char* name : {"copies", "leader-completeness", "log-matching"}) {
-    EXPECT_TRUE(invariants.Disable(name)) << name;
-  }
+  RunChoices choices;
+  choices.settings = {{"reads", "index"}, {"group_operations", "0"}};
+  choices.workload.mix = WorkloadChoice::Mix::kFixed;
+  choices.workload.weights = {{"put", 1}, {"get", 1}, {"append", 1}};
+  if (defect == raft::Defect::kHalfIsEnough) choices.replicas = {4};
+  choices.disable = {"copies", "leader-completeness", "log-matching"};
   // A candidate of a later term stays behind while the leader has nothing to send.
-  if (defect == raft::Defect::kHeartbeatAnswersDoNotEndATerm) invariants.Disable("convergence");
-  const HuntResult result = HuntRaft<Raft>(1, 3'000, defect, settings, invariants);
+  if (defect == raft::Defect::kHeartbeatAnswersDoNotEndATerm)
+    choices.disable.emplace_back("convergence");
+  const HuntResult result = HuntRaft<Raft>(1, 3'000, defect, choices);
   for (const Finding& finding : result.findings) {
     ADD_FAILURE() << finding.outcome.seed << ": " << finding.outcome.violation->summary;
   }
@@ -155,7 +139,7 @@ TEST_P(RaftDefectTest, IsCaughtByTheInvariantItShouldTrip) {
   ASSERT_TRUE(defect.has_value());
   if (GetParam().invariant.empty()) return ExpectHarmless(*defect);
   const auto one_run = [&](std::uint64_t seed, std::uint64_t run) {
-    return HuntRaft<Raft>(seed, 1, *defect, {}, {}, run);
+    return HuntRaft<Raft>(seed, 1, *defect, {}, run);
   };
   if (KnownRunFinds("raft", GetParam(), one_run)) return;
   std::set<std::string> tripped;
@@ -180,15 +164,13 @@ INSTANTIATE_TEST_SUITE_P(Raft, RaftDefectTest,
 // Only a read that a deposed leader gets at once shows these. Without `current-reads`, the read
 // must also have the key of a write that the new leader has acknowledged.
 TEST(RaftHunt, WalksReadFromADeposedLeader) {
-  const auto violated = [](raft::Defect defect, std::string_view disabled, std::uint64_t runs) {
-    RaftInvariants invariants;
-    invariants.Disable(disabled);
-    const HuntResult result = HuntRaft<Raft>(13, runs, defect, {}, invariants);
+  const auto violated = [](const RunChoices& choices, std::uint64_t runs) {
+    const HuntResult result =
+        HuntRaft<Raft>(13, runs, raft::Defect::kLearnersConfirmReads, choices);
     return result.findings.empty() ? "" : result.findings[0].outcome.violation->invariant;
   };
-  EXPECT_EQ(violated(raft::Defect::kLearnersConfirmReads, "", 1'500), "current-reads");
-  EXPECT_EQ(violated(raft::Defect::kLearnersConfirmReads, "current-reads", 6'000),
-            "linearizability");
+  EXPECT_EQ(violated({}, 1'500), "current-reads");
+  EXPECT_EQ(violated({.disable = {"current-reads"}}, 6'000), "linearizability");
 }
 
 }  // namespace

@@ -3,17 +3,19 @@
 #include <atomic>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <memory>
 #include <ostream>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/invariants/vsr/invariants.h"
-#include "stampede/protocols/vsr_runs.h"
+#include "stampede/protocols/test_drivers.h"
 #include "stampede/sim/faults/fault_kinds.h"
-#include "stampede/sim/swarm_worker.h"
+#include "stampede/sim/run.h"
 #include "tests/hard_defects.h"
 #include "tests/known_runs.h"
 #include "tests/print_defect.h"
@@ -31,12 +33,16 @@ struct Hunting {
   std::uint64_t first = 0;
 };
 
+std::unique_ptr<SeededRuns> VsrSwarm(vsr::Defect defect = vsr::Defect::kNone,
+                                     RunChoices choices = {}) {
+  choices.defect = EnumName(defect);
+  choices.strategy = Strategy::kSwarm;
+  return RunsOf<Vsr>(choices);
+}
+
 HuntResult HuntVsr(const Hunting& hunting, vsr::Defect defect = vsr::Defect::kNone,
-                   const VsrInvariants& invariants = VsrInvariants(),
-                   std::vector<std::uint16_t> replicas = {3, 5, 7}) {
-  HuntSettings<Vsr> settings;
-  settings.config.defect = defect;
-  settings.replicas = std::move(replicas);
+                   const RunChoices& choices = {}) {
+  const auto runs = VsrSwarm(defect, choices);
   HuntPlan plan;
   plan.seed = hunting.seed;
   plan.runs = hunting.runs;
@@ -45,9 +51,8 @@ HuntResult HuntVsr(const Hunting& hunting, vsr::Defect defect = vsr::Defect::kNo
   plan.most_findings = hunting.most_findings;
   plan.first = hunting.first;
   const std::atomic<bool> stop{false};
-  return Hunt(
-      plan, [&] { return std::make_unique<SwarmWorker<Vsr, VsrInvariants>>(settings, invariants); },
-      stop, {}, std::chrono::milliseconds(100));
+  const auto new_worker = [&] { return runs->NewWorker(); };
+  return Hunt(plan, new_worker, stop, {}, std::chrono::milliseconds(100));
 }
 
 std::string Describe(const Finding& finding) {
@@ -57,7 +62,7 @@ std::string Describe(const Finding& finding) {
 
 TEST(VsrHunt, TheProtocolAsItIsSurvivesAndEverythingHappensToIt) {
   const HuntResult result =
-      HuntVsr({.runs = 3'000}, vsr::Defect::kNone, VsrInvariants(), {3, 4, 5, 6, 7});
+      HuntVsr({.runs = 3'000}, vsr::Defect::kNone, {.replicas = {3, 4, 5, 6, 7}});
   for (const Finding& finding : result.findings) ADD_FAILURE() << Describe(finding);
   EXPECT_GE(result.totals.fewest_events, 2'000u);
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
@@ -109,10 +114,8 @@ TEST(VsrHunt, StatusesChangeAsTheRulesSay) {
 // Runs in which a hunt of this protocol once found a fault of it, or of a check, mended since.
 TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
   // Logs that differ in what one of them has dropped could not be run of.
-  HuntSettings<Vsr> empty;
-  empty.config.defect = vsr::Defect::kRestartsEmpty;
-  SwarmWorker<Vsr, VsrInvariants> forgetful(empty, VsrInvariants());
-  const RunOutcome result = forgetful.Run(17232466583348348040u);
+  const RunOutcome result =
+      VsrSwarm(vsr::Defect::kRestartsEmpty)->NewWorker()->Run(17232466583348348040u);
   ASSERT_TRUE(result.violation.has_value());
   EXPECT_EQ(result.violation->invariant, "log-match");
   // While a link stays cut, and while a replica stays slow, for good: each waited for ever.
@@ -122,23 +125,17 @@ TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
       {vsr::Defect::kRenewsEpochQuestion, 2418191675308545259u},
   };
   for (const auto& [defect, seed] : found) {
-    HuntSettings<Vsr> settings;
-    settings.config.defect = defect;
-    SwarmWorker<Vsr, VsrInvariants> broken(settings, VsrInvariants());
-    const RunOutcome outcome = broken.Run(seed);
+    const RunOutcome outcome = VsrSwarm(defect)->NewWorker()->Run(seed);
     ASSERT_TRUE(outcome.violation.has_value()) << EnumName(defect);
     EXPECT_TRUE(IsOfLiveness(outcome.violation->invariant)) << outcome.violation->invariant;
-    SwarmWorker<Vsr, VsrInvariants> mended({}, VsrInvariants());
-    EXPECT_FALSE(mended.Run(seed).violation.has_value()) << EnumName(defect);
+    EXPECT_FALSE(VsrSwarm()->NewWorker()->Run(seed).violation.has_value()) << EnumName(defect);
   }
 }
 
 // The defect installs a log that ends before the replica's checkpoint.
 TEST(VsrHunt, ALogThatIsTooShortIsAViolationAndNoInternalError) {
-  HuntSettings<Vsr> settings;
-  settings.config.defect = vsr::Defect::kStartViewWhenNormal;
-  SwarmWorker<Vsr, VsrInvariants> worker(settings, VsrInvariants());
-  const RunOutcome outcome = worker.Run(9797895199329544333u);
+  const RunOutcome outcome =
+      VsrSwarm(vsr::Defect::kStartViewWhenNormal)->NewWorker()->Run(9797895199329544333u);
   ASSERT_TRUE(outcome.violation.has_value());
   EXPECT_EQ(outcome.violation->step, 2022u);
 }
@@ -147,7 +144,7 @@ TEST(VsrHunt, ALogThatIsTooShortIsAViolationAndNoInternalError) {
 TEST(VsrHunt, TheClientsHistoryIsKept) {
   RunOptions<Vsr> options;
   options.fault_events = 500;
-  stampede::Run<Vsr, QuietAdversary, VsrInvariants> run;
+  stampede::Run<Vsr, VsrInvariants> run;
   run.Start(options, 1);
   ASSERT_EQ(run.Finish().ending, Ending::kDone);
   using History = ClientHistory<Vsr>;
@@ -218,10 +215,10 @@ struct ExactCase {
 class ExactTest : public testing::TestWithParam<ExactCase> {};
 
 TEST_P(ExactTest, TheDefectTripsThisInvariantAndNoOther) {
-  VsrInvariants invariants;
-  if (GetParam().disabled != nullptr) invariants.Disable(GetParam().disabled);
+  RunChoices choices;
+  if (GetParam().disabled != nullptr) choices.disable = {GetParam().disabled};
   const HuntResult result = HuntVsr({.runs = 200'000, .keep_going = true, .most_findings = 4},
-                                    GetParam().defect, invariants);
+                                    GetParam().defect, choices);
   ASSERT_GE(result.findings.size(), 4u);
   for (const Finding& finding : result.findings) {
     EXPECT_EQ(finding.outcome.violation->invariant, GetParam().invariant) << Describe(finding);
@@ -260,9 +257,9 @@ INSTANTIATE_TEST_SUITE_P(
 // The predictive invariants end a run before replicas execute different operations. Without them,
 // log agreement sees it by itself.
 TEST(VsrHunt, LogAgreementAloneSeesDifferentOperationsExecuted) {
-  VsrInvariants alone;
+  RunChoices alone;
   for (const InvariantInfo& info : VsrInvariants::List()) {
-    if (info.name != "log-agreement") alone.Disable(info.name);
+    if (info.name != "log-agreement") alone.disable.emplace_back(info.name);
   }
   const HuntResult result = HuntVsr({.runs = 2'000, .keep_going = true, .most_findings = 10},
                                     vsr::Defect::kAppendsOverGap, alone);
@@ -297,10 +294,10 @@ TEST(Determinism, TheFirstFindingIsTheSameForEveryNumberOfJobs) {
 }
 
 TEST(Determinism, AWorldThatServedOtherRunsGivesTheSameOnes) {
-  SwarmWorker<Vsr, VsrInvariants> used({}, VsrInvariants());
-  for (std::uint64_t seed = 100; seed < 120; ++seed) used.Run(seed);
-  SwarmWorker<Vsr, VsrInvariants> fresh({}, VsrInvariants());
-  EXPECT_EQ(used.Run(7).fingerprint, fresh.Run(7).fingerprint);
+  const auto runs = VsrSwarm();
+  const auto used = runs->NewWorker();
+  for (std::uint64_t seed = 100; seed < 120; ++seed) used->Run(seed);
+  EXPECT_EQ(used->Run(7).fingerprint, runs->NewWorker()->Run(7).fingerprint);
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/shrink/shrink.h"
-#include "stampede/sim/hunt_settings.h"
+#include "stampede/sim/engine/draw_options.h"
 
 namespace stampede {
 namespace {
@@ -49,33 +49,22 @@ struct Buffer {
   }
 };
 
-// The same with one knob more, in between.
-struct LargerBuffer {
-  enum class Knob : std::uint8_t { kHasty, kNew, kSmall, kLazy };
-  friend constexpr auto EnumNames(Knob) {
-    return std::to_array<std::string_view>({"hasty", "new", "small", "lazy"});
-  }
-};
-
 using BufferDriver = TypedProtocolDriver<Buffer, InvariantSet<Buffer>>;
 
 // How many of 200 runs have each knob.
-template <class P>
-std::vector<int> CountKnobs(const HuntSettings<P>& settings) {
-  std::vector<int> counts(EnumCount<KnobOf<P>>());
+std::vector<int> CountKnobs(ProtocolFacts::Names knobs) {
+  std::vector<int> counts(knobs.size());
   for (std::uint64_t key = 0; key < 200; ++key) {
-    const KnobSet<P> knobs = DrawKnobs(key, settings);
-    for (std::size_t i = 0; i < counts.size(); ++i) {
-      counts[i] += knobs.IsOn(static_cast<KnobOf<P>>(i)) ? 1 : 0;
-    }
+    const std::uint64_t drawn = DrawKnobsOf(key, knobs, /*on=*/0, /*off=*/0);
+    for (std::size_t i = 0; i < counts.size(); ++i) counts[i] += static_cast<int>(drawn >> i & 1);
   }
   return counts;
 }
 
 TEST(Knobs, AreOnInHalfOfTheRunsAndAnotherOneChangesNoDraw) {
-  const std::vector<int> counts = CountKnobs(HuntSettings<Buffer>());
+  const std::vector<int> counts = CountKnobs(EnumNames(Buffer::Knob()));
   for (const int count : counts) EXPECT_NEAR(count, 100, 25);
-  const std::vector<int> larger = CountKnobs(HuntSettings<LargerBuffer>());
+  const std::vector<int> larger = CountKnobs(Names("hasty", "new", "small", "lazy"));
   EXPECT_THAT(larger, ElementsAre(counts[0], testing::_, counts[1], counts[2]));
 }
 

@@ -35,7 +35,7 @@ class AnySwarmWorker : public RunWorker {
 
  private:
   // Null if the run cannot be copied. Each run of a family then repeats its beginning.
-  virtual std::unique_ptr<CheckedRun> Fork(const CheckedRun&) const { return nullptr; }
+  virtual std::unique_ptr<CheckedRun> Fork(const CheckedRun& run) const = 0;
 
   RunOutcome Make(std::uint64_t seed, bool may_fork);
   void KeepTrunk(std::uint64_t family);

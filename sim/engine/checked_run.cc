@@ -132,7 +132,7 @@ void CheckedRun::Hurry(std::uint64_t until) {
 
 // A run without a driver may go on up to step number `until`.
 void CheckedRun::GoOn(bool driven, std::uint64_t until) {
-  if (settled() && !IsDriverInCharge()) {
+  if (settled() && !driver_.in_charge()) {
     if (post_recovery_.is_due() && internal::WaitsOnlyForRestart(*this))
       return Wait(AnyWorld::kForever);
     if (!Do(BeginExam{})) EndAsDone();
@@ -160,7 +160,7 @@ void CheckedRun::GoOn(bool driven, std::uint64_t until) {
     if (may_act && acts()) return;
     return is_directed() ? direct() : Hurry(may_act ? world_->steps() + 1 : until);
   }
-  switch (AskDriver()) {
+  switch (driver_.Next()) {
     case DriverAct::kPassed:
       if (may_act && acts()) return;
       return is_directed() ? direct() : Wait(AnyWorld::kForever);
@@ -173,13 +173,13 @@ void CheckedRun::GoOn(bool driven, std::uint64_t until) {
 bool CheckedRun::Step() {
   const std::uint64_t before = world_->steps();
   checks_->Refresh();
-  while (!ended() && world_->steps() == before) GoOn(IsDriven(), 0);
+  while (!ended() && world_->steps() == before) GoOn(driver_.get() != nullptr, 0);
   return !ended();
 }
 
 RunOutcome CheckedRun::Finish() {
   checks_->Refresh();
-  const bool driven = IsDriven();
+  const bool driven = driver_.get() != nullptr;
   while (!ended()) GoOn(driven, RunPosition::kNoStep);
   if (const auto node = world_->End(); node.has_value() && !outcome_.violation.has_value()) {
     const FatalStep& fatal = CurrentFatalStep();
@@ -284,7 +284,7 @@ void CheckedRun::HealOrEnd() {
     case AnyChecks::Quiet::Is::kSettled:
       if (post_recovery_.is_under_way()) return Examine(/*is_quiet=*/true);
       // A driver that waited for the run to settle may have more to do.
-      if (was_settled || (!IsDriverInCharge() && !post_recovery_.is_due())) EndAsDone();
+      if (was_settled || (!driver_.in_charge() && !post_recovery_.is_due())) EndAsDone();
   }
 }
 

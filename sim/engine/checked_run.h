@@ -81,9 +81,6 @@ class CheckedRun {
  private:
   // Shows the current step to the World's observer. Called only if there is one.
   virtual void ShowStep() {}
-  virtual bool IsDriven() { return driver_.get() != nullptr; }
-  virtual DriverAct AskDriver() { return driver_.Next(); }
-  virtual bool IsDriverInCharge() const { return driver_.in_charge(); }
 
   void GoOn(bool driven, std::uint64_t until);
   std::uint64_t LastStep() const;

@@ -51,6 +51,21 @@ std::uint64_t CountReplicatedGroups(const ClusterLayout& layout) {
   return std::max<std::uint64_t>(count, 1);
 }
 
+// Draws a run's mix of operations. Each kind occurs in half of the runs; the mix has at least one.
+std::vector<OperationWeight> DrawMixOf(std::uint64_t key, ProtocolFacts::Names kinds) {
+  std::vector<OperationWeight> mix;
+  for (const std::string_view kind : kinds) {
+    const std::uint64_t draw = SubKey(key, kind);
+    const auto weight = static_cast<std::uint32_t>(LogBetween(Mix(draw, 1), 1, 16));
+    mix.push_back({std::string(kind), Chance(draw, kMillion / 2) ? weight : 0});
+  }
+  const bool none = std::all_of(mix.begin(), mix.end(),
+                                [](const OperationWeight& kind) { return kind.weight == 0; });
+  if (none && !mix.empty()) mix[Below(Draw(key, 1), mix.size())].weight = 1;
+  std::erase_if(mix, [](const OperationWeight& kind) { return kind.weight == 0; });
+  return mix;
+}
+
 // Two kinds that meet all the time find what a write and a read do to each other.
 std::vector<OperationWeight> DrawTwoKinds(std::uint64_t key, ProtocolFacts::Names kinds) {
   const std::size_t first = Below(Draw(key, 1), kinds.size());
@@ -261,20 +276,6 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
   return PacedAdversary::Supports(named) && !MissingFor(named, FaultsOf(settings)).has_value()
              ? named
              : Strategy::kSprints;
-}
-
-std::vector<OperationWeight> DrawMixOf(std::uint64_t key, ProtocolFacts::Names kinds) {
-  std::vector<OperationWeight> mix;
-  for (const std::string_view kind : kinds) {
-    const std::uint64_t draw = SubKey(key, kind);
-    const auto weight = static_cast<std::uint32_t>(LogBetween(Mix(draw, 1), 1, 16));
-    mix.push_back({std::string(kind), Chance(draw, kMillion / 2) ? weight : 0});
-  }
-  const bool none = std::all_of(mix.begin(), mix.end(),
-                                [](const OperationWeight& kind) { return kind.weight == 0; });
-  if (none && !mix.empty()) mix[Below(Draw(key, 1), mix.size())].weight = 1;
-  std::erase_if(mix, [](const OperationWeight& kind) { return kind.weight == 0; });
-  return mix;
 }
 
 std::uint64_t DrawKnobsOf(std::uint64_t key, ProtocolFacts::Names knobs, std::uint64_t on,

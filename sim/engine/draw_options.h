@@ -15,23 +15,25 @@
 
 namespace stampede {
 
-// HuntSettings (sim/hunt_settings.h) of any protocol.
+// The settings of a hunt. The same settings and the same seed give the same run.
 struct AnyHuntSettings {
   std::shared_ptr<const AnyOptions> base;  // holds the configuration that a seed varies
+  // The user's fixed settings, applied after the seed has varied the configuration.
   std::vector<std::function<void(AnyOptions&)>> overrides;
-  std::vector<std::uint16_t> replicas;
+  std::vector<std::uint16_t> replicas;  // one is drawn per run
   std::vector<std::uint16_t> clients;
   std::uint64_t fault_events = 0;
   bool beyond_fault_model = false;
   Profile profile;
-  std::optional<Strategy> strategy;
-  std::uint64_t knobs_on = 0;  // bit n: knob number n
+  std::optional<Strategy> strategy;  // for all runs; none: the run seed names it
+  std::uint64_t knobs_on = 0;        // bit n: knob number n
   std::uint64_t knobs_off = 0;
   WorkloadChoice workload;
-  bool exact_events = false;
+  bool exact_events = false;  // no run is shorter than `fault_events`
   Sabotage sabotage = Sabotage::kNone;
-  FixedSettings fixed;
-  bool checks_liveness = true;
+  FixedSettings fixed;          // for P::Vary
+  bool checks_liveness = true;  // so a run needs timers with which P promises it
+  // With a layout: the sizes that are not drawn. `replicas` counts only if `fixed.replicas`.
   GroupSizes groups = {};
   bool guess_roles = false;    // even if the protocol has Summarize
   bool has_liars = false;      // the Budget of some cluster size has `byzantine`
@@ -45,9 +47,6 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings);
 // The sizes of the groups of a run with about so many replicas, or with any number.
 AnyOptions::Shape DrawSizesOfGroups(std::uint64_t key, const AnyHuntSettings& settings,
                                     std::optional<std::uint16_t> replicas);
-
-// Draws a run's mix of operations. Each kind occurs in half of the runs; the mix has at least one.
-std::vector<OperationWeight> DrawMixOf(std::uint64_t key, ProtocolFacts::Names kinds);
 
 // Each knob is drawn under its name, so adding a knob changes no other draw.
 std::uint64_t DrawKnobsOf(std::uint64_t key, ProtocolFacts::Names knobs, std::uint64_t on,

@@ -64,13 +64,6 @@ class SimulatedNetwork : public AnyNetwork {
   }
   // NOLINTEND(readability-const-return-type)
 
-  // Kept for source compatibility: the list is always empty, and ForgetFaults() does nothing.
-  const std::vector<std::pair<MessageName, MessageFault>>& faults() const {
-    static const auto& none = *new std::vector<std::pair<MessageName, MessageFault>>();
-    return none;
-  }
-  void ForgetFaults() {}
-
  private:
   std::vector<Message> bodies_;
   std::uint32_t body_count_ = 0;  // bodies_.size() would divide

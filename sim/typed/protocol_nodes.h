@@ -60,7 +60,6 @@ class ProtocolNodes final : public AnyNodes {
   }
   Workload<P>& workload() { return workload_; }
   const Workload<P>& workload() const { return workload_; }
-  StepObserverRef<P>& observer() { return observer_; }
   // REQUIRES: the run has started, and the node has not booted yet.
   void SetDisk(std::size_t slot, Durable disk) { durable_[slot] = std::move(disk); }
 
@@ -663,7 +662,7 @@ class ProtocolNodes final : public AnyNodes {
   SimulatedNetwork<Message> network_;
   Workload<P> workload_;
   internal::Saboteur<P> saboteur_;
-  StepObserverRef<P> observer_;
+  ObserverRef observer_;
   mutable Seen seen_;
 };
 

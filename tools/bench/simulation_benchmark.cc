@@ -7,15 +7,18 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "benchmark/benchmark.h"
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/invariants/vsr/invariants.h"
-#include "stampede/protocols/vsr_runs.h"
-#include "stampede/sim/hunt_settings.h"
+#include "stampede/protocols/test_drivers.h"
+#include "stampede/protocols/vsr_driver.h"
+#include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/sim/run.h"
-#include "stampede/sim/swarm_worker.h"
 #include "stampede/sim/world.h"
 
 namespace stampede {
@@ -26,6 +29,10 @@ constexpr std::uint64_t kHuntSeed = 1;
 // Checks nothing, and waits for nothing after healing.
 class NoChecks {
  public:
+  static std::vector<InvariantInfo> List() { return {}; }
+  static bool Disable(std::string_view) { return false; }
+  static std::vector<std::string> disabled() { return {}; }
+  const GhostState<Vsr>& ghost() const { return ghost_; }
   void Start(const Cluster<Vsr>&, const LivenessDemand&) { settled_ = false; }
   bool CheckAfterStep(const Observation<Vsr>& seen) {
     settled_ = seen.healed;
@@ -41,13 +48,11 @@ class NoChecks {
  private:
   bool settled_ = false;
   Violation none_;
+  GhostState<Vsr> ghost_;  // stays empty
 };
 
-HuntSettings<Vsr> FiveReplicasFourClients() {
-  HuntSettings<Vsr> settings;
-  settings.replicas = {5};
-  settings.clients = {4};
-  return settings;
+RunChoices FiveReplicasFourClients() {
+  return {.replicas = {5}, .clients = {4}, .strategy = Strategy::kSwarm};
 }
 
 // Says what `steps` in all iterations together come to.
@@ -65,14 +70,13 @@ bool IsSound(benchmark::State& state, bool violated) {
   return !violated;
 }
 
-template <class Checks>
-void RunSeeds(benchmark::State& state) {
+void RunSeeds(benchmark::State& state, const ProtocolDriver& driver) {
   constexpr std::uint64_t kRuns = 200;
-  SwarmWorker<Vsr, Checks> worker(FiveReplicasFourClients(), Checks());
+  const auto worker = driver.Open(FiveReplicasFourClients()).value()->NewWorker();
   std::uint64_t steps = 0;
   for ([[maybe_unused]] auto _ : state) {
     for (std::uint64_t run = 0; run < kRuns; ++run) {
-      const RunOutcome outcome = worker.Run(RunSeed(kHuntSeed, run));
+      const RunOutcome outcome = worker->Run(RunSeed(kHuntSeed, run));
       if (!IsSound(state, outcome.violation.has_value())) return;
       steps += outcome.steps;
     }
@@ -83,14 +87,15 @@ void RunSeeds(benchmark::State& state) {
 // Benchmarks have the names that their library gives them.
 // NOLINTBEGIN(readability-identifier-naming)
 
-// What `stampede hunt` does on one thread. With BM_SwarmNoChecks: what the checks cost.
+// What `stampede hunt --strategy swarm` does on one thread. With BM_SwarmNoChecks: what the checks
+// cost.
 void BM_Hunt(benchmark::State& state) {
-  RunSeeds<VsrInvariants>(state);
+  RunSeeds(state, *NewProtocolDriver<Vsr>());
 }
 BENCHMARK(BM_Hunt)->Unit(benchmark::kMillisecond);
 
 void BM_SwarmNoChecks(benchmark::State& state) {
-  RunSeeds<NoChecks>(state);
+  RunSeeds(state, TypedProtocolDriver<Vsr, NoChecks>());
 }
 BENCHMARK(BM_SwarmNoChecks)->Unit(benchmark::kMillisecond);
 
@@ -98,13 +103,13 @@ BENCHMARK(BM_SwarmNoChecks)->Unit(benchmark::kMillisecond);
 // the same for all lengths, or one seed's faults would decide the figure.
 void BM_LongRun(benchmark::State& state) {
   constexpr std::uint64_t kRuns = 3;
-  HuntSettings<Vsr> settings = FiveReplicasFourClients();
-  settings.fault_events = static_cast<std::uint64_t>(state.range(0));
-  SwarmWorker<Vsr, VsrInvariants> worker(settings, VsrInvariants());
+  RunChoices choices = FiveReplicasFourClients();
+  choices.fault_events = static_cast<std::uint64_t>(state.range(0));
+  const auto worker = RunsOf<Vsr>(choices)->NewWorker();
   std::uint64_t steps = 0;
   for ([[maybe_unused]] auto _ : state) {
     for (std::uint64_t run = 0; run < kRuns; ++run) {
-      const RunOutcome outcome = worker.Run(RunSeed(kHuntSeed, run));
+      const RunOutcome outcome = worker->Run(RunSeed(kHuntSeed, run));
       if (!IsSound(state, outcome.violation.has_value())) return;
       steps += outcome.steps;
     }
@@ -119,7 +124,7 @@ void BM_QuietRun(benchmark::State& state) {
   options.cluster.replicas = 5;
   options.cluster.clients = 4;
   options.fault_events = 200'000;
-  Run<Vsr, QuietAdversary, VsrInvariants> run;
+  Run<Vsr, VsrInvariants> run;
   std::uint64_t steps = 0;
   for ([[maybe_unused]] auto _ : state) {
     run.Start(options, kHuntSeed);
@@ -138,10 +143,8 @@ void BM_TwoThreads(benchmark::State& state) {
   plan.seed = kHuntSeed;
   plan.runs = 1'000;
   plan.jobs = static_cast<unsigned>(state.range(0));
-  const auto new_worker = []() -> std::unique_ptr<RunWorker> {
-    return std::make_unique<SwarmWorker<Vsr, VsrInvariants>>(FiveReplicasFourClients(),
-                                                             VsrInvariants());
-  };
+  const auto runs = RunsOf<Vsr>(FiveReplicasFourClients());
+  const auto new_worker = [&] { return runs->NewWorker(); };
   const std::atomic<bool> stop{false};
   std::uint64_t steps = 0;
   for ([[maybe_unused]] auto _ : state) {

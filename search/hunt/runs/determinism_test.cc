@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <sys/wait.h>
@@ -294,10 +295,9 @@ TEST(Determinism, ACommandWithinAProgramSaysThatThereIsNoSecondProcess) {
               HasSubstr("none in a second process: the command is embedded in another program."));
 }
 
-HuntSettings<Gossip> With(Gossip::Defect defect) {
-  HuntSettings<Gossip> settings;
-  settings.config.defect = defect;
-  return settings;
+std::unique_ptr<SeededRuns> RunsWith(const GossipDriver& driver, Gossip::Defect defect) {
+  return driver.Open({.defect = std::string(EnumName(defect)), .strategy = Strategy::kSwarm})
+      .value();
 }
 
 HuntResult HuntGossip(const SeededRuns& runs, DeterminismPeer* peer) {
@@ -311,42 +311,41 @@ HuntResult HuntGossip(const SeededRuns& runs, DeterminismPeer* peer) {
 
 TEST(ForkedPeer, AcquitsTheDeterministicAndSaysWhatItDoesNotSee) {
   const GossipDriver driver;
-  const SwarmRuns<Gossip, Contented> runs(driver, {}, Contented());
-  const auto peer = ForkPeer(runs);
+  const auto runs = RunsWith(driver, Gossip::Defect::kNone);
+  const auto peer = ForkPeer(*runs);
   ASSERT_TRUE(peer.ok()) << peer.status();
-  const HuntResult result = HuntGossip(runs, peer->get());
+  const HuntResult result = HuntGossip(*runs, peer->get());
   EXPECT_EQ(result.repetitions.same_process, 4u);
   EXPECT_EQ(result.repetitions.second_process, 4u);
   EXPECT_EQ(result.repetitions.no_second_process, "");
   EXPECT_THAT(result.repetitions.unseen,
               testing::ElementsAre("the binary's addresses", "the salt of Abseil's hashes"));
   EXPECT_TRUE(result.nondeterministic.empty());
-  EXPECT_EQ(Locate(7, RepeatedIn::kSecondProcess, runs, peer->get()), std::nullopt);
+  EXPECT_EQ(Locate(7, RepeatedIn::kSecondProcess, *runs, peer->get()), std::nullopt);
 }
 
 // The forked process alone shows it: the repetition here is content.
 TEST(ForkedPeer, HasItsObjectsElsewhere) {
   const GossipDriver driver;
-  const SwarmRuns<Gossip, Contented> runs(driver, With(Gossip::Defect::kHeapAddress), Contented());
-  const auto peer = ForkPeer(runs);
+  const auto runs = RunsWith(driver, Gossip::Defect::kHeapAddress);
+  const auto peer = ForkPeer(*runs);
   ASSERT_TRUE(peer.ok()) << peer.status();
-  const auto worker = runs.NewWorker();
+  const auto worker = runs->NewWorker();
   const RunDigest here = DigestOf(worker->Run(7), *worker);
   const auto there = (*peer)->Repeat(7, std::chrono::seconds(60));
   ASSERT_TRUE(there.ok()) << there.status();
   EXPECT_NE(*there, here);
-  const auto difference = Locate(7, RepeatedIn::kSecondProcess, runs, peer->get());
+  const auto difference = Locate(7, RepeatedIn::kSecondProcess, *runs, peer->get());
   ASSERT_TRUE(difference.has_value());
   EXPECT_THAT(Show(*difference), HasSubstr("/effects/0/send/Rumour/number: first "));
 }
 
 TEST(ForkedPeer, ShowsAStaticThatIsInitializedOnce) {
   const GossipDriver driver;
-  const SwarmRuns<Gossip, Contented> runs(driver, With(Gossip::Defect::kStaticMajority),
-                                          Contented());
-  const auto peer = ForkPeer(runs);
+  const auto runs = RunsWith(driver, Gossip::Defect::kStaticMajority);
+  const auto peer = ForkPeer(*runs);
   ASSERT_TRUE(peer.ok()) << peer.status();
-  const HuntResult result = HuntGossip(runs, peer->get());
+  const HuntResult result = HuntGossip(*runs, peer->get());
   ASSERT_EQ(result.nondeterministic.size(), 1u);
   EXPECT_EQ(result.nondeterministic[0].where, RepeatedIn::kSecondProcess);
 }
@@ -354,12 +353,11 @@ TEST(ForkedPeer, ShowsAStaticThatIsInitializedOnce) {
 TEST(ForkedPeer, ThatDiesIsAskedNoMore) {
   const GossipDriver driver;
   Gossip::serves_repetitions = true;
-  const SwarmRuns<Gossip, Contented> runs(driver, With(Gossip::Defect::kDiesElsewhere),
-                                          Contented());
-  const auto peer = ForkPeer(runs);
+  const auto runs = RunsWith(driver, Gossip::Defect::kDiesElsewhere);
+  const auto peer = ForkPeer(*runs);
   Gossip::serves_repetitions = false;
   ASSERT_TRUE(peer.ok()) << peer.status();
-  const HuntResult result = HuntGossip(runs, peer->get());
+  const HuntResult result = HuntGossip(*runs, peer->get());
   EXPECT_TRUE(result.nondeterministic.empty());  // it may have been killed from outside
   EXPECT_EQ(result.repetitions.second_process, 0u);
   EXPECT_EQ(result.repetitions.no_second_process, "it died of signal 6");

@@ -49,7 +49,7 @@ int RunsWithCrash(bool disk_hangs, bool may_restart) {
                          .timeout = Milliseconds(100)};
   int runs = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    World<Replier, QuietAdversary> world;
+    World<Replier> world;
     world.Start(options, seed);
     FaultState faults = world.faults();
     faults.node(1).disk_hung = disk_hangs;

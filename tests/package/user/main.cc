@@ -44,7 +44,7 @@ int main() {
   stampede::RunOptions<Ring> options;
   options.cluster.replicas = 5;
   options.cluster.clients = 0;
-  stampede::World<Ring, stampede::QuietAdversary> world;
+  stampede::World<Ring> world;
   world.Start(options, 1);
   for (int i = 0; i < 100; ++i) {
     if (!world.Advance([](const stampede::Observation<Ring>&) {})) return 1;
