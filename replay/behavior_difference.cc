@@ -139,14 +139,14 @@ bool Decode(const std::string& name, const std::vector<std::string>& ignored, Js
 
 }  // namespace
 
-std::string LineToCompare(const StepView& step, AbridgedText form) {
+std::string LineToCompare(const StepView& step) {
   const auto& text = dynamic_cast<const StepText&>(*step.text);
   Json shown = Json::array();
   for (std::size_t i = 0; i < step.effects.size(); ++i)
     shown.push_back(step.effects[i].kind == EffectKind::kSend ? Clipped(text.Answer(i), 400) : "");
-  abridged_text = form;
+  abridges_with_digests = true;
   std::string line = step.TraceLine();
-  abridged_text = AbridgedText::kForPeople;
+  abridges_with_digests = false;
   return line.insert(line.size() - 1, ",\"shown\":" + JsonLine(shown));
 }
 
@@ -161,7 +161,7 @@ struct StepComparer::Effect {
   std::string to;
   const Json* whole = nullptr;
   const Json* content = nullptr;  // what has the fields
-  std::string shown = {};         // see LineToCompare(); an earlier release does not give it
+  std::string shown = {};         // see LineToCompare(); a trace does not have it
 
   const std::string& name() const { return subject.empty() ? verb : subject; }
   bool IsLike(const Effect& other) const {

@@ -13,7 +13,6 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/groups/layout.h"
-#include "stampede/core/internal/message_text.h"
 #include "stampede/core/json.h"
 #include "stampede/replay/run_difference.h"
 #include "stampede/sim/run_control.h"
@@ -39,7 +38,7 @@ struct BehaviorDifference {
 };
 
 // The step's line of a trace, with the text of its messages as a timeline shows them.
-std::string LineToCompare(const StepView& step, AbridgedText form);
+std::string LineToCompare(const StepView& step);
 
 // Replaces each text in the step's effects that is a JSON object with that object, so that the
 // messages and records of a library are compared by their fields. Bytes that `ignored` names stay.

@@ -37,13 +37,10 @@ void WriteJson(const Json& json, stampede::internal::ValueWriter& out) {
 }  // namespace
 
 std::string Bytes::AsData() const {
-  using stampede::internal::AbridgedText;
   constexpr std::size_t kShownBytes = 240;
   // `compare` reads the fields of a JSON object from this text.
   const std::size_t most_shown =
-      view().size() > kShownBytes &&
-              stampede::internal::abridged_text != AbridgedText::kAsEarlierReleases &&
-              view().starts_with('{') &&
+      view().size() > kShownBytes && view().starts_with('{') &&
               StructureIn(view().substr(0, view().find('\0'))).is_object()
           ? SIZE_MAX
           : kShownBytes;

@@ -19,16 +19,10 @@ inline std::string Clipped(std::string_view text, std::size_t most) {
 
 // The text of a long value leaves out parts of it. `compare` reads that text too, so while it does,
 // the text ends with a digest of the whole value.
-enum class AbridgedText : std::uint8_t {
-  kForPeople,
-  kWithDigests,
-  kAsEarlierReleases,  // without digests, and JSON is cut like other bytes
-};
-inline thread_local AbridgedText abridged_text = AbridgedText::kForPeople;
+inline thread_local bool abridges_with_digests = false;
 
 inline std::string DigestOfAbridged(std::uint64_t digest) {
-  return abridged_text == AbridgedText::kWithDigests ? " [digest " + std::to_string(digest) + "]"
-                                                     : "";
+  return abridges_with_digests ? " [digest " + std::to_string(digest) + "]" : "";
 }
 
 inline std::string WithoutControls(std::string text, char instead = ' ') {

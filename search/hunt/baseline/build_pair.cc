@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/replay/same_finding.h"
 
@@ -30,22 +29,16 @@ absl::StatusOr<BuildPair> BuildPair::Start(const BuildSetup& setup, const Protoc
                                            std::vector<std::string> ignored) {
   BuildPair pair;
   pair.protocol_ = &protocol;
-  pair.own_options_ = pair.options_ = setup.options;
+  pair.options_ = setup.options;
   pair.ignored_ = std::move(ignored);
   auto baseline = BuildProcess::Start(setup.baseline);
   if (!baseline.ok()) return InFile("--baseline", baseline.status());
   pair.baseline_ = *std::move(baseline);
+  // Fails if the baseline lacks the protocol, or cannot be compared.
   const auto answer =
       pair.baseline_->Ask({.protocol = std::string(protocol.name()), .options = setup.options});
   if (!answer.ok()) return InFile("--baseline", answer.status());
-  // The ticks of a library that an earlier release has built depend on its random numbers. So must
-  // ours, or every run would differ in its first tick.
-  if (NodesAreLibrary() &&
-      !ParseJson(answer->facts.usual_config).value_or(Json()).contains("draws_tick_first"))
-    pair.own_options_ += " --set draws_tick_first=false";
-  ServedBuild served = setup.own;
-  served.has_digests = answer->facts.has_digests;
-  auto own = BuildProcess::Fork(served, setup.baseline.stop);
+  auto own = BuildProcess::Fork(setup.own, setup.baseline.stop);
   if (!own.ok()) return own.status();
   pair.own_ = *std::move(own);
   return pair;
@@ -55,7 +48,6 @@ absl::StatusOr<std::array<BuildAnswer, 2>> BuildPair::AskBoth(BuildRequest reque
   request.protocol = std::string(protocol_->name());
   request.options = options_;
   baseline_->Send(request);
-  request.options = own_options_;
   auto after = own_->Ask(std::move(request));
   auto before = baseline_->Receive();
   if (!before.ok()) return InFile("--baseline", before.status());
@@ -65,7 +57,7 @@ absl::StatusOr<std::array<BuildAnswer, 2>> BuildPair::AskBoth(BuildRequest reque
 
 absl::StatusOr<BuildAnswer> BuildPair::Record(std::uint64_t seed, std::uint64_t until_step) {
   return own_->Ask({.protocol = std::string(protocol_->name()),
-                    .options = own_options_,
+                    .options = options_,
                     .seed_to_record = seed,
                     .until_step = until_step});
 }
@@ -77,13 +69,12 @@ absl::StatusOr<std::string> BuildPair::PlaceOfDivergence(std::uint64_t seed) {
     const auto probed = AskBoth(request);
     if (!probed.ok()) return probed.status();
     const auto& [before, after] = *probed;
-    if (before.fingerprints.empty()) return "";  // an earlier baseline does not give them
     const auto unequal = std::ranges::mismatch(before.fingerprints, after.fingerprints).in2;
     equal = static_cast<std::uint64_t>(unequal - after.fingerprints.begin());
     if (equal < request.until_step) break;
   }
   const auto answer = own_->Ask({.protocol = std::string(protocol_->name()),
-                                 .options = own_options_,
+                                 .options = options_,
                                  .seed_to_record = seed,
                                  .until_step = equal + 1,
                                  .lines_from = equal + 1});

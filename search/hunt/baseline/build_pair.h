@@ -64,8 +64,7 @@ class BuildPair {
                                            bool& needs_whole_run);
 
   const ProtocolDriver* protocol_ = nullptr;
-  std::string options_;      // of the baseline
-  std::string own_options_;  // the same, with what makes this build act like an earlier release
+  std::string options_;
   std::vector<std::string> ignored_;
   std::unique_ptr<BuildProcess> baseline_;
   std::unique_ptr<BuildProcess> own_;

@@ -28,12 +28,14 @@ namespace {
 // Scripts and nodes may print other lines.
 constexpr char kAnswerPrefix[] = "stampede-build ";
 constexpr char kRunHasDied[] = "died";
+constexpr char kBaselineIsTooOld[] =
+    "the baseline was built with an earlier Stampede, which cannot be compared";
 // A command may have to compile its program first.
 constexpr int kSecondsToGreet = 120;
 
-// Increase `requests` when a request or an answer changes.
-std::string GreetingOf(const std::string& version, int requests = 2) {
-  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests ", requests, ")");
+// Increase the last number when a request or an answer changes.
+std::string GreetingOf(const std::string& version) {
+  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 2)");
 }
 
 // Appends what has arrived. Returns false at the end of the input.
@@ -110,7 +112,7 @@ class BuildServer {
     if (request.scenario.empty() && !request.seed_to_record.has_value()) {
       if (request.seeds.empty())
         answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config(), build_.sources,
-                        build_.has_digests};
+                        /*has_digests=*/true};
       return answer;
     }
     if (!request.is_careful) return RunOne(request);
@@ -147,9 +149,7 @@ class BuildServer {
       outputs.on_step = [&](const StepView& step, const RunControl&) {
         if (request.wants_fingerprints) answer.fingerprints.push_back(step.fingerprint);
         if (request.lines_from != 0 && step.step >= request.lines_from)
-          answer.lines.push_back(LineToCompare(step, build_.has_digests
-                                                         ? AbridgedText::kWithDigests
-                                                         : AbridgedText::kAsEarlierReleases));
+          answer.lines.push_back(LineToCompare(step));
       };
     }
     if (request.seed_to_record.has_value()) {
@@ -222,7 +222,7 @@ std::string NameOfFailure(const Violation& violation, bool keeps_line) {
     if (const std::size_t at = detail.find(frame); at != std::string::npos)
       code = detail.substr(at + frame.size());
   }
-  if (!keeps_line) {  // earlier baselines compare this text with their own
+  if (!keeps_line) {  // baselines compare this text with their own
     return signature.erase(file, function - file) + ": " +
            (code.empty() ? WithoutData(violation.summary) : code);
   }
@@ -320,9 +320,7 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
   if (!process.ok()) return process;
   const auto greeting = (*process)->ReadLine(kAnswerPrefix, kSecondsToGreet);
   const std::string own = GreetingOf(command.version);
-  // The first form only lacks sources, the cost of searches, and the fingerprints of a seed.
-  if (greeting.ok() && (*greeting == own || *greeting == GreetingOf(command.version, 1)))
-    return process;
+  if (greeting.ok() && *greeting == own) return process;
   if (greeting.ok()) {
     return absl::FailedPreconditionError(absl::StrCat("the baseline was built with Stampede ",
                                                       *greeting, ", and this program with ", own));
@@ -333,10 +331,8 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
     const auto asked = Spawn(shell + " " + arguments, command.stop);
     return asked.ok() && (*asked)->ReadLine(prefix, kSecondsToGreet).ok();
   };
-  if (prints("hunt --help-all", "--keep-going") && !prints("hunt --help-all", "--baseline")) {
-    return absl::FailedPreconditionError(
-        "the baseline was built with an earlier Stampede, which cannot be compared");
-  }
+  if (prints("hunt --help-all", "--keep-going") && !prints("hunt --help-all", "--baseline"))
+    return absl::FailedPreconditionError(kBaselineIsTooOld);
   return absl::UnavailableError(absl::StrCat(greeting.status().message(),
                                              "\nThe command must take Stampede's arguments, as "
                                              "`stampede --node 'python3 old/node.py'` does"));
@@ -380,7 +376,12 @@ void BuildProcess::Send(BuildRequest request) {
 absl::StatusOr<BuildAnswer> BuildProcess::Receive() {
   const auto line = ReadLine(kAnswerPrefix);
   if (!line.ok()) return line.status();
-  if (*line != kRunHasDied) return ReadResult<BuildAnswer>(*line);
+  if (*line != kRunHasDied) {
+    auto answer = ReadResult<BuildAnswer>(*line);
+    if (answer.ok() && !answer->facts.id.empty() && !answer->facts.has_digests)
+      return absl::FailedPreconditionError(kBaselineIsTooOld);
+    return answer;
+  }
   if (request_.is_careful) return End("crashed outside of a run");
   request_.is_careful = true;
   return Ask(request_);

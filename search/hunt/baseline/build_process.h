@@ -64,7 +64,8 @@ struct BuildFacts {
   std::string defect;
   std::string usual_config;
   BuildSources sources;
-  bool has_digests = false;  // see AbridgedText; an earlier release has none
+  // A build that does not send this is refused: its steps cannot be compared with ours.
+  bool has_digests = false;
   STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config, sources, has_digests)
 };
 
@@ -90,7 +91,6 @@ struct ServedBuild {
   std::function<absl::StatusOr<std::shared_ptr<const SeededRuns>>(const std::string& protocol,
                                                                   const std::string& options)>
       open;
-  bool has_digests = true;  // false if its lines must match those of an earlier release
 };
 
 // Answers the requests from `in` on `out`, until `in` ends.
@@ -116,6 +116,7 @@ class BuildProcess {
 
   // Apart, so that two builds can work at once. Each Send() needs one Receive().
   void Send(BuildRequest request);
+  // A request for the facts gets a FailedPreconditionError if the build cannot be compared.
   absl::StatusOr<BuildAnswer> Receive();
   absl::StatusOr<BuildAnswer> Ask(BuildRequest request) {
     Send(std::move(request));

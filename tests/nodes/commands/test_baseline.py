@@ -302,14 +302,6 @@ def test_a_link_does_not_hide_the_sources_of_this_checkout(tmp_path):
     assert code == 2 and "of this checkout" in said, said
 
 
-def test_a_baseline_with_the_first_form_of_answers_excuses_its_failures():
-    earlier = "sed -u 's/requests 2/requests 1/; s/,.searched_events.:[0-9]*//'"
-    baseline = f'f() {{ {COMMAND} "$@" --defect heartbeat-truncates | {earlier}; }}; f'
-    hunt = ["hunt", "raft", "--defect=heartbeat-truncates", "--seed=1", "--runs=40", "--jobs=1"]
-    code, said = stampede(*hunt, "--no-shrink", "--baseline", baseline)
-    assert code == 0 and "ended in old failures" in said, said
-
-
 def test_old_failures_are_counted_and_named_everywhere(tmp_path):
     defect = "heartbeat-truncates"
     hunt = ["hunt", "raft", "--defect", defect, "--seed", 1, "--runs", 40, "--no-shrink"]
@@ -409,6 +401,8 @@ def test_a_baseline_that_fails_later_excuses_nothing(tmp_path):
     [
         "echo 'stampede-build 99.0' #",
         """f() { [ "$1" = hunt ] && echo '  --keep-going'; }; f""",  # from before baselines
+        f"""f() {{ {COMMAND} "$@" | sed -u 's/requests 2/requests 1/'; }}; f""",
+        f"""f() {{ {COMMAND} "$@" | sed -u 's/,.has_digests.:true//'; }}; f""",
     ],
 )
 def test_another_version_excuses_nothing(baseline):

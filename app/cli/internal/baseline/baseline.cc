@@ -158,10 +158,6 @@ absl::Status CheckSources(const internal::BuildSources& own,
   return absl::OkStatus();
 }
 
-bool IsComparedAbridged(const ProtocolDriver& protocol, const internal::BuildFacts& baseline) {
-  return !baseline.has_digests && protocol.has_files();
-}
-
 std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolDriver& protocol,
                               const internal::BuildFacts& baseline) {
   std::string text = "Baseline: " + OneLine(setup.baseline.shell);
@@ -174,11 +170,6 @@ std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolD
     text +=
         "The baseline does not say which modules it imports. If they are those of this checkout, "
         "it excuses each new bug.\n";
-  }
-  if (IsComparedAbridged(protocol, baseline)) {
-    text +=
-        "The baseline was built with an earlier Stampede. Not compared: bytes after the first 240 "
-        "of a message or record, and all but the last record of a step.\n";
   }
   // A run that varies a setting has the same value on both builds.
   constexpr std::size_t kMaxSettings = 10;

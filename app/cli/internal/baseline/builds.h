@@ -32,9 +32,6 @@ std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolD
 // The step, the fields that differ, and both versions of its effects.
 std::vector<std::string> ShowBothVersions(const internal::BehaviorDifference& difference);
 
-// Whether the baseline shows only the start of long messages and records, as earlier releases do.
-bool IsComparedAbridged(const ProtocolDriver& protocol, const internal::BuildFacts& baseline);
-
 }  // namespace stampede
 
 #endif  // STAMPEDE_CLI_INTERNAL_BASELINE_BUILDS_H_

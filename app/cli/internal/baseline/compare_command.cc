@@ -99,7 +99,6 @@ class OneComparison {
     if (!facts.ok()) return facts.status();
     if (auto status = CheckSources(setup.own.sources, (*facts)[0].facts.sources); !status.ok())
       return internal::InFile("--baseline", status);
-    is_abridged_ = IsComparedAbridged(*chosen_.protocol, (*facts)[0].facts);
     if (options_.format == "human") {
       std::cout << "Comparing " << OneLine(chosen_.protocol->title()) << ": hunt seed "
                 << options_.seed << "\n"
@@ -259,7 +258,7 @@ class OneComparison {
                           {"identical", result_.identical},
                           {"identical_failing", result_.failing},
                           {"not_compared", result_.not_compared.size()},
-                          {"is_abridged", is_abridged_},
+                          {"is_abridged", false},
                           {"nondeterministic", result_.nondeterministic.size()},
                           {"only_baseline", result_.only[StepComparer::kBefore]},
                           {"only_this_build", result_.only[StepComparer::kAfter]},
@@ -270,7 +269,6 @@ class OneComparison {
 
   const CompareOptions& options_;
   const ChosenRuns& chosen_;
-  bool is_abridged_ = false;
   const Program& program_;
   Comparison result_;
   std::string folder_ = options_.out;
