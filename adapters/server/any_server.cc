@@ -153,9 +153,7 @@ class AnyServer::Process final : internal::Links::Owner {
   internal::Admission Judge(const internal::Identity& peer) override {
     internal::Admission admission = disks_.met().Judge(peer);
     if (!admission.refusal.empty()) return admission;
-    // A replica of an earlier release tells a client no incarnation, so a folder must count them.
-    if (peer.start == 0) disks_.NeedFolder();
-    if (status_.ok() && (disks_.Meet(peer) || peer.start == 0)) {
+    if (status_.ok() && disks_.Meet(peer)) {
       recorder_.Flush();
       Fail(disks_.Sync());
     }

@@ -95,8 +95,14 @@ class ServerTest : public testing::Test {
     facts.cluster.name = cluster_.options.cluster;
     return facts;
   }
-  // As of a release without Greeting and Admission.
-  internal::Hello HelloOfClient() { return HelloOf(Facts(), {{NodeId::Client(0)}, 1, 0}, 0); }
+  static internal::Identity Caller() { return {{{NodeId::Client(0)}, 1, 0}, 1, 0, true}; }
+  // All that a client sends before its first message.
+  static std::string Handshake(const internal::HostFacts& facts,
+                               std::uint64_t connection = internal::kGreets) {
+    return FrameOfHello(HelloOf(facts, Caller().process, connection)) +
+           Framed(EncodeGreeting(GreetingOf(facts, Caller()))) +
+           Framed(Encoded(internal::Admission()));
+  }
   static std::string Framed(const std::string& content) { return internal::WireFrame(content); }
 
   TestCluster<Diary> cluster_{1};
@@ -186,18 +192,20 @@ TEST_F(ServerTest, APeerWithOtherSettingsIsRefusedByName) {
 
 TEST_F(ServerTest, APeerWithOtherFieldListsIsRefusedByName) {
   ASSERT_TRUE(cluster_.Start(0).ok());
-  internal::Hello other = HelloOfClient();
-  other.schema[1].form = "{words string}";
-  EXPECT_TRUE(IsTurnedAway(FrameOfHello(other)));
-  EXPECT_THAT(WhyNotWith(Facts(), {NodeId::Replica(0)}, other, GreetingOf(other)),
-              HasSubstr("c0 does not fit: the type Tell is {words string} there, and {text "
-                        "string} here"));
+  internal::HostFacts other = Facts();
+  other.schemas[0].messages[1].form = "{words string}";
+  EXPECT_TRUE(IsTurnedAway(Handshake(other)));
+  EXPECT_THAT(
+      WhyNotWith(Facts(), {NodeId::Replica(0)}, HelloOf(other, Caller().process, internal::kGreets),
+                 GreetingOf(other, Caller())),
+      HasSubstr("c0 does not fit: the type Tell is {words string} there, and {text "
+                "string} here"));
 }
 
 TEST_F(ServerTest, GarbageClosesTheConnection) {
   cluster_.options.frame_limit = 100;
   ASSERT_TRUE(cluster_.Start(0).ok());
-  const std::string hello = FrameOfHello(HelloOfClient());
+  const std::string hello = Handshake(Facts());
   const auto message = [](NodeId from, NodeId to, const std::string& text) {
     return Framed(Encoded(internal::MessageHead{from, to, 1}) +
                   Encoded(Diary::Message(Diary::Tell{text})));
@@ -216,11 +224,13 @@ TEST_F(ServerTest, GarbageClosesTheConnection) {
 
 TEST_F(ServerTest, AnEarlierConnectionDoesNotReplaceALaterOne) {
   ASSERT_TRUE(cluster_.Start(0).ok());
-  internal::Hello hello = HelloOfClient();
-  for (const std::uint64_t number : {2U, 1U, 3U}) {
-    hello.connection = number;
-    EXPECT_EQ(IsTurnedAway(FrameOfHello(hello)), number == 1);
-  }
+  for (const std::uint64_t number : {2U, 1U, 3U})
+    EXPECT_EQ(IsTurnedAway(Handshake(Facts(), internal::kGreets + number)), number == 1);
+}
+
+TEST_F(ServerTest, APeerThatSendsNoGreetingIsRefusedAtOnce) {
+  ASSERT_TRUE(cluster_.Start(0).ok());
+  EXPECT_TRUE(IsTurnedAway(FrameOfHello(HelloOf(Facts(), Caller().process, 1))));
 }
 
 TEST_F(ServerTest, ASilentConnectionIsClosedAndAnIdleOneIsNot) {
@@ -306,35 +316,40 @@ TEST(Links, AFullQueueLosesMessagesOrBreaksAnOrderedConnection) {
   EXPECT_EQ(WavesThatArrive<Network::kOrdered>(9'500), 0);
 }
 
-// What a client of Scribbler has sent: its handshake, and a message.
-void ExpectStoredConnection(const std::string& name, bool greets) {
+// The sample is what a client of Scribbler has sent: its handshake, and a message. A rolling
+// upgrade needs these bytes to stay the same.
+TEST(Wire, TheHandshakeOfVersion1IsReadAndWritten) {
   ServerOptions options;
   options.nodes = {NodeId::Replica(0)};
   options.clients = 2;
   internal::HostFacts facts = internal::ProtocolHost<Scribbler>().Configure(options).value();
   facts.cluster.name = options.cluster;
-  const std::string bytes = BytesOfFile(StoredSample(name));
+  const std::string bytes = BytesOfFile(StoredSample("wire-greeting"));
   auto next = [rest = std::string_view(bytes)]() mutable {
     const internal::Frame frame = internal::ReadFrame(rest, internal::kWireSalt, 1000);
     rest.remove_prefix(std::min(frame.size, rest.size()));
     return frame.content;
   };
   const internal::Hello hello = internal::ReadHello(next()).value();
-  ASSERT_EQ(hello.connection >= internal::kGreets, greets);
-  internal::Greeting greeting = GreetingOf(hello);
+  const std::string_view greeting_bytes = next();
+  const std::string_view admission_bytes = next();
+  internal::Greeting greeting;
   internal::Admission admission;
-  ASSERT_TRUE(!greets || (DecodeAll(next(), greeting) && DecodeAll(next(), admission)));
+  ASSERT_TRUE(DecodeAll(greeting_bytes, greeting) && DecodeAll(admission_bytes, admission));
   EXPECT_EQ(WhyNotWith(facts, options.nodes, hello, greeting) + admission.refusal, "");
-  EXPECT_EQ(greeting.start, greets ? 5 : 0);
+  EXPECT_EQ(greeting.start, 5);
+
+  const internal::Identity client{{{NodeId::Client(0)}, 9, 1}, 5, 0, true, {3, 4}};
+  EXPECT_THAT(bytes, testing::StartsWith(
+                         FrameOfHello(HelloOf(facts, client.process, internal::kGreets + 1))));
+  // The sample lacks the optional list of earlier starts.
+  EXPECT_EQ(EncodeGreeting(GreetingOf(facts, client)), std::string(greeting_bytes) + "\2\3\4");
+  EXPECT_EQ(Encoded(internal::Admission()), admission_bytes);
+
   std::pair<internal::MessageHead, Scribbler::Message> message;
   ASSERT_TRUE(DecodeAll(next(), message));
   EXPECT_EQ(Show(message.first), "MessageHead{from c0, to r0, number 1}");
   EXPECT_EQ(std::get<Scribbler::Ask>(message.second).text, "hello");
-}
-
-TEST(Wire, TheConnectionOfVersion1IsUnderstood) {
-  ExpectStoredConnection("wire", false);
-  ExpectStoredConnection("wire-greeting", true);
 }
 
 // Returns the exit code, and what was printed.

@@ -61,7 +61,7 @@ bool ReadAsHello(std::string_view content, std::string_view next) {
   own.versions.newest = 2;
   own.schemas.resize(2);
   Greeting greeting;
-  if (!DecodeAll(next, greeting)) greeting = GreetingOf(*hello);
+  if (!DecodeAll(next, greeting)) greeting = {{}, hello->schema};
   STAMPEDE_CHECK(WhyNotWith(own, {NodeId::Replica(0)}, *hello, greeting).size() < 4000,
                  "a refusal fits a screen");
   return true;

@@ -46,7 +46,6 @@ class Disks {
   // The next Sync() makes these durable.
   void Renumber(std::uint32_t incarnation) { self_.process.number = incarnation; }
   void NoteBoot();
-  void NeedFolder() { needs_folder_ = true; }
   // Returns whether the log has changed. Only that of a replica holds its peers.
   bool Meet(const Identity& peer);
   // Takes this effect of the host's latest step.

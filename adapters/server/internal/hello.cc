@@ -64,12 +64,12 @@ Greeting GreetingOf(const HostFacts& facts, const Identity& self) {
           facts.schemas[facts.version - 1].messages,
           self.start,
           self.replaces,
-          self.has_booted};
+          self.has_booted,
+          self.earlier_starts};
 }
 
-// It does not say whether --first-incarnation has given it its number.
-Greeting GreetingOf(const Hello& hello) {
-  return {{}, hello.schema, 0, hello.process.number, true};
+std::string EncodeGreeting(const Greeting& greeting) {
+  return Encoded(greeting) + Encoded(greeting.earlier_starts);
 }
 
 std::string WireFrame(std::string_view content) {

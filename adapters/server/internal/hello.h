@@ -23,8 +23,7 @@ namespace stampede::internal {
 inline constexpr std::string_view kWireMagic = "stampede wire 1\n";
 inline constexpr std::uint64_t kWireSalt = 1;
 inline constexpr std::size_t kLongestHello = 1 << 20;
-// Hello::connection counts from here if its sender knows Greeting and Admission. A process of an
-// earlier release sees nothing in that, and gets neither.
+// Hello::connection counts from here. A peer with a lower number sends no Greeting, and is refused.
 inline constexpr std::uint64_t kGreets = std::uint64_t{1} << 60;
 
 struct Hello {
@@ -66,11 +65,11 @@ struct MessageHead {
 
 Hello HelloOf(const HostFacts& facts, const Incarnation& self, std::uint64_t connection);
 // The behaviour that this process must name to the sender of `hello`. That is the sender's if it
-// takes such peers, because an earlier release refuses every behaviour but its own.
+// takes such peers, because the sender refuses every behaviour above its own.
 std::uint32_t BehaviourFor(const HostFacts& facts, const Hello& hello);
 Greeting GreetingOf(const HostFacts& facts, const Identity& self);
-// What a process of an earlier release would say.
-Greeting GreetingOf(const Hello& hello);
+// The content of its frame.
+std::string EncodeGreeting(const Greeting& greeting);
 
 std::string WireFrame(std::string_view content);
 std::string FrameOfHello(const Hello& hello);

@@ -30,7 +30,7 @@ bool Follows(const Identity& peer, const Identity& known, NodeId node) {
   if (node.is_client()) {
     // A client boots when a majority has granted its claim. That beats a claim that may have
     // failed.
-    const bool has_won = peer.has_replica() || (peer.has_booted && peer.start != 0);
+    const bool has_won = peer.has_replica() || peer.has_booted;
     return peer.process.number > known.process.number || (has_won && !known.has_booted);
   }
   if (peer.process.disk != known.process.disk) return peer.replaces > known.process.number;

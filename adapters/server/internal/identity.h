@@ -19,7 +19,7 @@ inline constexpr std::size_t kMostEarlierStarts = 1'000;
 
 struct Identity {
   Incarnation process;
-  std::uint64_t start = 0;  // drawn at each start; 0 if the process does not say
+  std::uint64_t start = 0;  // drawn at each start; 0 for a peer that a log has without it
   // The latest --first-incarnation that took effect. With it the operator has declared that the
   // folder replaces those of all earlier incarnations.
   std::uint32_t replaces = 0;

@@ -311,6 +311,8 @@ void Links::SeeBooted(Connection& connection) {
 void Links::TakeHello(Connection& connection, std::string_view content) {
   auto hello = ReadHello(content);
   if (!hello.ok()) return Close(connection, std::string(hello.status().message()));
+  if (hello->connection < kGreets)
+    return Close(connection, "it was built with a Stampede that is too old");
   connection.hello = *std::move(hello);
   const std::vector<NodeId>& nodes = connection.hello.process.nodes;
   if (connection.dialed.has_value() && nodes.front() != NodeId::Replica(*connection.dialed))
@@ -325,12 +327,9 @@ void Links::TakeHello(Connection& connection, std::string_view content) {
                       : void(awaits_callers_ = true);
     return Close(connection, "");
   }
-  if (connection.hello.connection < kGreets)
-    return TakeGreeting(connection, GreetingOf(connection.hello));
   connection.awaits = Connection::Awaits::kGreeting;
   connection.was_claim = !owner_.self().has_booted;
-  Say(connection,
-      Encoded(GreetingOf(facts_, owner_.self())) + Encoded(owner_.self().earlier_starts));
+  Say(connection, EncodeGreeting(GreetingOf(facts_, owner_.self())));
 }
 
 void Links::TakeGreeting(Connection& connection, const Greeting& greeting) {
@@ -340,7 +339,6 @@ void Links::TakeGreeting(Connection& connection, const Greeting& greeting) {
   connection.version = std::min(facts_.version, greeting.version.running);
   connection.given = {WhyNotWith(facts_, options_.nodes, hello, greeting), 0};
   if (connection.given.refusal.empty()) connection.given = owner_.Judge(connection.peer);
-  if (hello.connection < kGreets) return TakeAdmission(connection, Admission());
   connection.awaits = Connection::Awaits::kAdmission;
   Say(connection, Encoded(connection.given));
 }
