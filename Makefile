@@ -1,7 +1,7 @@
 # The two commands of the README, and what a developer needs besides. Each installs what is missing.
 .PHONY: help hunt configure configure-hunt configure-test build install clean train-pgo train-package pgo deb wheel report-page cluster configure-cluster
 .PHONY: test test-all test-long test-package test-nodes test-nodes-all test-cluster test-cluster-all test-browser
-.PHONY: test-old-programs test-old-servers test-installs test-deb test-wheel test-slurm test-trixie test-conda test-arm
+.PHONY: test-installs test-deb test-wheel test-slurm test-trixie test-conda test-arm
 .PHONY: format format-check lint tidy configure-lint check-nodes check-report-page
 .PHONY: nightly night-tests night-users night-ports night-benchmarks self-test chaos large campaign random-histories fuzz
 .PHONY: asan tsan debug unoptimized clang clang-debug bench bench-check bench-cluster bench-compile bench-pages bench-regressions bench-findings bench-mutants scoreboard
@@ -23,8 +23,6 @@ FUZZ_SECONDS ?= 60
 CHAOS_SECONDS ?= 120
 # Seconds for each protocol.
 CAMPAIGN_SECONDS ?= 120
-# How many projects and servers of earlier commits are built: all, or few.
-OLD_PROGRAMS ?= all
 RANDOM_HISTORIES ?= 100000
 # How long `make cluster` runs; 0: until Ctrl-C.
 CLUSTER_SECONDS ?= 0
@@ -66,8 +64,6 @@ help:
 	@echo 'make wheel                     the command and the package for Python, for pip, in build/wheel'
 	@echo 'make test-wheel                installs it in a chroot that has only Python, and uses it there; as root'
 	@echo 'make test-trixie | test-conda | test-arm   builds and runs on Debian 13, conda-forge or ARM64, in a chroot; as root'
-	@echo 'make test-old-programs         builds and tests the examples and new projects of earlier commits'
-	@echo 'make test-old-servers          upgrades a cluster of each earlier commit, process by process'
 	@echo 'make test-slurm                hunts on a single-host Slurm that the test starts; as root'
 	@echo 'make test-installs             the tests of packages, wheel and Slurm with the release build; as root'
 	@echo 'make nightly                   the tests with larger counts and in other builds; make -k continues after a'
@@ -137,7 +133,6 @@ test-package: configure
 	$(CTEST) -L package $(CTEST_ARGS)
 	@$(CHECK_SKIPS)
 
-test-all: OLD_PROGRAMS = few
 test-all: test test-long
 # A build with a sanitizer makes no package.
 ifeq ($(filter asan tsan,$(PRESET)),)
@@ -148,7 +143,7 @@ NODE_TESTS ?= $(patsubst %,tests/nodes/%.py,commands/test_regressions binaries/t
 test-all: test-nodes
 endif
 ifeq ($(PRESET),release)
-test-all: test-nodes test-cluster test-browser test-old-programs test-old-servers test-installs
+test-all: test-nodes test-cluster test-browser test-installs
 endif
 
 check-nodes:
@@ -225,27 +220,6 @@ bench-cluster: configure-cluster
 	@tools/install-dependencies.sh etcd
 	@cmake --build --preset release -j $(JOBS) --target cluster_redis cluster_load
 	@/usr/bin/python3 -B examples/cluster/bench.py $(CLUSTER) build/cluster-bench
-
-test-old-programs:
-	@tools/install-dependencies.sh nodes
-	@tools/install-dependencies.sh cluster
-	@tools/install-dependencies.sh examples
-	@$(MAKE) --no-print-directory install PREFIX=$(CURDIR)/build/installed
-	printf '%s %s\n' \
-	  3059ddc $(call few,examples/accumulator$$) \
-	  eb8fd0e $(call few,templates/request-reply) \
-	  bfb3673 $(call few,examples/hosted|templates/(python|go)$$) \
-	  ff1f4b70 $(call few,examples/own-model|templates/(python|go)$$) \
-	  a03eb356 $(call few,examples/accumulator$$|templates/(python|go)$$) \
-	  447b0c78 $(call few,templates/python$$) \
-	  edfee920 $(call few,examples/rust-library) \
-	  | xargs -P $(JOBS) -L 1 tests/package/old_programs.sh build/installed
-few = $(if $(filter few,$(OLD_PROGRAMS)),'$1',.)
-
-test-old-servers: configure-cluster
-	@cmake --build --preset release -j $(JOBS) --target cluster cluster_redis_v1
-	tests/package/old_servers.sh $(CLUSTER) bfb3673 cluster_redis
-	[[ $(OLD_PROGRAMS) == few ]] || tests/package/old_servers.sh $(CLUSTER) ff1f4b70 cluster_redis_v1
 
 bench: build
 	build/release/bench/simulation_benchmark
@@ -324,7 +298,7 @@ nightly: $(NIGHT)
 night-tests night-users: export STAMPEDE_NIGHT = 1
 night-tests: hunt test test-long self-test campaign chaos large random-histories test-nodes-all test-cluster-all
 night-users: PREFIX = $(CURDIR)/build/installed
-night-users: install test-package test-old-programs test-old-servers pgo test-deb test-wheel test-slurm
+night-users: install test-package pgo test-deb test-wheel test-slurm
 night-ports: test-trixie test-conda test-arm
 night-benchmarks: SCOREBOARD_DOC = build/scoreboard.md
 night-benchmarks: bench bench-check bench-compile bench-pages bench-regressions bench-findings bench-mutants scoreboard

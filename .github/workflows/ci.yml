@@ -44,7 +44,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0  # lint and the old programs need earlier commits
+          fetch-depth: 0  # lint needs earlier commits
       - uses: ./.github/prepare
         with:
           cache: ${{ matrix.part }}

@@ -26,8 +26,6 @@ jobs:
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make zstd
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0  # the old programs need earlier commits
       - uses: ./.github/prepare
         with:
           cache: ${{ matrix.part }}
