@@ -185,7 +185,8 @@ Recipe RecipeOf(CaveatKind kind) {
         sum.timers.at(1) = {};
       }};
     case kNoRestarts: return {.edit = [](RunTotals& sum) { sum.faults = {}; }, .runs = 100};
-    case kOnlyOldFailures: return {NoteInEachRun(kOldFailure)};
+    case kOldFailure: return {.row = FailureRow::Status::kOld};
+    case kOnlyOldFailures: return {.runs = 1, .row = FailureRow::Status::kOld};
     case kCannotTell: return {.row = FailureRow::Status::kCannotTell};
     case kNotCompared: return {.row = FailureRow::Status::kNotCompared};
     case kNoLoad:

@@ -23,7 +23,7 @@ stampede_library(hunt
     findings/ineffective_steps.h findings/shrinker.h findings/without_defect.h
     folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
     folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
-    folder/summary.h internal/evidence.h internal/sabotage_audit.h internal/summary_formats.h
+    folder/summary.h folder/upgrade.h internal/evidence.h internal/sabotage_audit.h internal/summary_formats.h
     process/child_process.h process/helpers.h process/machine.h process/processor_time.h process/run_executor.h
     process/handover.h process/limits.h process/line_counts.h
     process/debuggers.h process/scenario_in_child.h process/shared_memory.h process/system_process.h process/usable_machine.h
@@ -44,7 +44,7 @@ stampede_library(hunt
     findings/without_defect.cc
     folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
     folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
-    folder/summary.cc internal/evidence.cc internal/sabotage_audit.cc internal/summary_formats.cc
+    folder/summary.cc folder/upgrade.cc internal/evidence.cc internal/sabotage_audit.cc internal/summary_formats.cc
     process/child_process.cc process/helpers.cc process/machine.cc process/run_executor.cc process/scenario_in_child.cc
     process/debuggers.cc process/limits.cc process/line_counts.cc process/usable_machine.cc
     runs/demands.cc runs/determinism.cc runs/hunt.cc runs/hunt_job.cc runs/hunt_summary.cc runs/idle_choices.cc
@@ -54,13 +54,13 @@ stampede_library(hunt
   DEPENDS
     stampede::histories stampede::report Threads::Threads
   PRIVATE_DEPENDS
-    absl::hash)
+    absl::hash absl::time)
 
 stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume)|process/machine)|_page[.]cc$")
 
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
-    findings/overview_test.cc findings/reading_cost_test.cc ../../replay/failure_site_test.cc
+    findings/overview_test.cc findings/reading_cost_test.cc folder/upgrade_test.cc ../../replay/failure_site_test.cc
     baseline/failure_rates_test.cc process/handover_test.cc process/limits_test.cc process/usable_machine_test.cc DEPENDS stampede::hunt
   LONG_CASES
     ScoreboardFile.OfTooManyHuntsIsRefused)

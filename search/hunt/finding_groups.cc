@@ -134,7 +134,7 @@ absl::Status FindingGroups::ReportFirst(const Finding& finding, const std::atomi
 absl::Status FindingGroups::AssignToGroups(const std::vector<const Finding*>& alike,
                                            const std::atomic<bool>&, Members& members, Groups&) {
   for (const Finding* finding : alike) {
-    // The directory may be from a hunt with a corpus, or from an earlier release.
+    // The directory may be from a hunt with a corpus, which splits groups further.
     const auto stored = stored_.find(finding->run);
     members[finding->run] = stored != stored_.end() ? stored->second : reported_.at(alike[0]->run);
   }

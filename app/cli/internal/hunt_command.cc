@@ -31,7 +31,7 @@ void RestoreLimitsToResume(HuntArguments& options) {
     options.limit_note = "using the hunt's limits:" + options.children.Arguments();
   } else if (!before->hunt.limits.has_value() && typed.empty()) {
     options.limit_note =
-        "an earlier version wrote the directory. If the hunt had --step-timeout or "
+        "the directory does not store its limits. If the hunt had --step-timeout or "
         "--memory, pass it again";
   }
 }

@@ -51,25 +51,6 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
   return run;
 }
 
-// Earlier versions have a hunt's limits only in its first command line. A limit that is not there
-// stays unknown, because a resumed hunt may have had it.
-void AddLimitsOfCommand(HuntSummary& summary) {
-  std::vector<std::string> words = SplitShellWords(summary.hunt.command);
-  StoredLimits limits;
-  if (const auto span = ParseSpan(TakeNodeOption(words, "--step-timeout")); span.ok())
-    limits.step_timeout = Milliseconds(span->count());
-  if (const auto bytes = ParseBytes(TakeNodeOption(words, "--memory")); bytes.ok())
-    limits.memory = *bytes;
-  for (RecordedFinding& finding : summary.findings) {
-    if (!finding.outcome.has_value() || finding.limits.has_value() || limits == StoredLimits())
-      continue;
-    const std::string_view exceeded = internal::LimitBehind(finding.outcome->violation->invariant);
-    if ((exceeded != internal::kMemoryOption || limits.memory.has_value()) &&
-        (exceeded != internal::kStepTimeoutOption || limits.step_timeout.has_value()))
-      finding.limits = limits;
-  }
-}
-
 // A directory from elsewhere must not choose the program that a pasted command starts.
 std::string PlaceholderOfProgram(const HuntDescription& hunt, const ProtocolRegistry& protocols) {
   for (const auto& [flag, value] : {std::pair(" --cluster", " FILE"), {" --node", " COMMAND"}}) {
@@ -216,7 +197,6 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
     return program.Recorded("replay " + std::to_string(run_seed) + merged->replay_options +
                             limits[run_seed]);
   };
-  if (!hunt.limits.has_value()) AddLimitsOfCommand(*merged);
   for (RecordedFinding& finding : merged->findings) {
     limits[finding.run_seed] = internal::AsArguments(finding.limits);
     finding.replay_command = replay(finding.run_seed);

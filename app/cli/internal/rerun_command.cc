@@ -85,6 +85,7 @@ Guarantees GuaranteesOf(const std::vector<RecordedFinding>& findings) {
 struct NotReported {
   std::set<std::uint64_t> old_runs;
   std::uint64_t not_stored = 0;
+  bool lacks_row = false;  // an old failure has no stored run at all
 };
 
 // Adds the failing runs that a baseline has kept from being findings.
@@ -101,8 +102,9 @@ NotReported AddFailuresOfRows(HuntSummary& summary) {
       finding.run_seed = run.run_seed;
       finding.limits = summary.hunt.limits;
     }
-    if (row.status == FailureRow::Status::kOld)
-      added.not_stored += row.failures - std::min<std::uint64_t>(row.failures, row.stored.size());
+    if (row.status != FailureRow::Status::kOld) continue;
+    added.not_stored += row.failures - std::min<std::uint64_t>(row.failures, row.stored.size());
+    added.lacks_row |= row.stored.empty();
   }
   return added;
 }
@@ -276,9 +278,9 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   if (was_nondeterministic)
     repeated->doubts.insert(
         "Runs that were not deterministic are left out: only a new hunt checks that.");
-  if (merged->state.counts.notes.Has(internal::CaveatKind::kOldFailure))
+  if (of_rows.lacks_row)
     repeated->doubts.insert(
-        "Old failures are left out, because an earlier version did not store their runs.");
+        "Old failures are left out, because the directory does not store their runs.");
   if (had_failing_entry)
     repeated->doubts.insert(
         "The corpus entries that failed in the hunt are left out: `corpus list` checks them.");

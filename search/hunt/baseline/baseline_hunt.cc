@@ -101,6 +101,8 @@ class RowJudge {
   // Repeats the stored suspects from before a resume.
   absl::Status Restore() {
     for (FailureRow& row : rows_) {
+      // The build that stored the row may have named its failure differently.
+      if (row.example.violation.has_value()) row.name = RowOf(*row.example.violation);
       // A killed hunt may have heard of runs that it had not counted yet, and now makes again.
       std::erase_if(row.stored, [&](const FailureRow::Run& run) {
         if (setup_.plan.made.Contains(run.run)) return false;

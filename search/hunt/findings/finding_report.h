@@ -42,21 +42,18 @@ struct FindingReport {
   std::string rule = {};  // the invariant's claim; empty for an assertion, whose name is its claim
   // How the scenario ends. Its steps, times and nodes are not those of `outcome`.
   std::optional<Violation> scenario_violation = {};
-  bool shortest = false;  // no single action of the scenario can be removed
-  std::vector<std::string> causes =
-      {};                      // the lines of `timeline`; earlier releases have only these
+  bool shortest = false;                 // no single action of the scenario can be removed
+  std::vector<std::string> causes = {};  // the lines of `timeline`, or a substitute for it
   std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
-  std::vector<std::uint64_t> asides = {};  // unused, as is `worths`; earlier releases wrote them
   // See ShrinkReport. Only a report for a corpus has these, and only if it is not provisional.
   std::string story_signature = {};
   std::optional<std::vector<std::string>> needs = {};
-  std::string strategy = {};  // that made the run; empty if not known
-  std::vector<int> worths = {};
+  std::string strategy = {};      // that made the run; empty if not known
   bool is_small_plan = false;     // see ShrinkReport
   bool has_logs = false;          // they are beside `trace_file`
   std::string save_command = {};  // for display only; it is not stored
   std::vector<std::pair<std::string, std::string>> page_commands = {};  // nor are these
-  std::uint64_t actions = 0;  // of the scenario, see CountActions(); 0 in files of earlier releases
+  std::uint64_t actions = 0;             // of the scenario, see CountActions(); 0: not known
   std::vector<std::string> faults = {};  // those of `scenario_steps` that inject one
   std::vector<std::string> path = {};    // see ShrinkReport
   std::string outline = {};              // see ShrinkReport
@@ -80,9 +77,8 @@ struct FindingReport {
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
-                  asides, story_signature, needs, strategy, worths, is_small_plan, has_logs,
-                  actions, faults, path, outline, mismatch, timeline, assumptions, interrupted,
-                  origin_actions)
+                  story_signature, needs, strategy, is_small_plan, has_logs, actions, faults, path,
+                  outline, mismatch, timeline, assumptions, interrupted, origin_actions)
   STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command, shrink_command)
 };
 

@@ -62,7 +62,7 @@ void AddDetails(const FindingReport& report, bool whole, std::vector<TableLine>&
   for (std::string& line : differences) out.push_back({std::move(line)});
   if (!report.rule.empty() && report.rule != violation.invariant)
     out.push_back({"  the rule: " + report.rule});
-  // A report of an earlier version has a scenario, but not its violation.
+  // Without the scenario's violation, the step is one of the original run.
   const bool of_two_runs = !report.scenario.empty() && !report.scenario_violation.has_value();
   out.push_back({absl::StrCat("  seen after step ", violation.step, " of the run",
                               of_two_runs ? " before shrinking" : "", ", taken by ", NodeOf(report),
@@ -77,7 +77,7 @@ void AddTimeline(const FindingReport& report, bool whole, const std::string& res
       out.push_back({"  " + line.text, line.is_aside});
     return;
   }
-  // The report is of an earlier release, or its run could not be repeated.
+  // There is no timeline, as when the run could not be repeated.
   const Lines& lines = report.causes.empty() ? report.last_events.lines() : report.causes;
   if (lines.empty()) return;
   out.emplace_back();

@@ -69,12 +69,10 @@ struct ShrinkReport {
   LastEvents last_events;           // only if the run ends its process
   std::vector<std::string> causes;  // the lines of `timeline`
   std::uint64_t steps = 0;
-  std::vector<std::uint64_t> asides;  // unused, as is `worths`
-  std::string story_signature;        // see StorySignature(); empty if the run ends its process
+  std::string story_signature;  // see StorySignature(); empty if the run ends its process
   // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
   // place, or if the scenario is still so long that taking any fault away upsets it.
   std::optional<std::vector<std::string>> needs;
-  std::vector<int> worths;
   std::map<std::string, std::string> logs;  // see report::ToldRun
   bool is_small_plan = false;               // it is a new run, with some of the faults
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test

@@ -11,6 +11,7 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
+#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
@@ -34,6 +35,7 @@ absl::StatusOr<CorpusEntry> ReadEntry(const std::string& folder) {
   // The path determines the id and the protocol, whatever the file says.
   entry->id = fs::path(folder).filename().string();
   entry->protocol = fs::path(folder).parent_path().filename().string();
+  internal::Upgrade(*entry);
   return entry;
 }
 

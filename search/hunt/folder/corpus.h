@@ -29,10 +29,10 @@ struct CorpusEntry {
   std::string invariant;
   std::string summary;
   std::uint64_t run_seed = 0;
-  std::uint64_t actions = 0;  // of the scenario; earlier releases counted its steps
+  std::uint64_t actions = 0;  // of the scenario
   std::string replay_command;
   std::string added;          // UTC
-  bool tells_causes = false;  // the signature is of a version that tells findings by their faults
+  bool tells_causes = false;  // the signature tells findings by their faults
   // All that a finding may match: `signature`, the outline of its steps, and after RunEntry() both
   // as this build computes them from the scenario.
   std::vector<std::string> signatures = {};

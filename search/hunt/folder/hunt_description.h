@@ -37,9 +37,8 @@ struct HuntDescription {
   std::string stampede;                         // Stampede's version
   std::string command;                          // the command that began the hunt
   std::string began;                            // UTC
-  std::optional<ProtocolOutline> outline = {};  // earlier versions stored none
-  // The latest ones: unlike `options`, they may change when the hunt resumes. Earlier versions
-  // stored none.
+  std::optional<ProtocolOutline> outline = {};  // see CompleteSummary()
+  // The latest ones: unlike `options`, they may change when the hunt resumes. Nullopt: unknown.
   std::optional<StoredLimits> limits = {};
   std::map<std::string, std::string> node_options = {};  // those that go with --maelstrom
   std::string start_directory = {};  // the working directory, if `options` name a file

@@ -17,6 +17,7 @@
 #include "stampede/core/internal/system_call.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/replay/shrink/shrink.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -101,7 +102,7 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   const RunRange part = hunt.part();
   if (finding.run < part.from || finding.run >= part.to) return false;
   const Strategy named = StrategyOf(finding.run_seed, std::nullopt);
-  // Earlier versions chose other strategies and shared starts, so only the other bits must match.
+  // Strategies and shared starts depend on the build, so only the other bits must match.
   const auto differs = [&](std::uint64_t seed) {
     return ((finding.run_seed ^ seed) & ~kStartBits) != 0;
   };
@@ -122,15 +123,15 @@ bool IsOf(const HuntDescription& hunt, const RecordedFinding& finding) {
   return options == (hunt.options.empty() ? "" : " " + hunt.options);
 }
 
-// The findings, sorted by run, each run once. Adds each kind of problem to `damage` once.
-std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDescription& hunt,
-                                          const HuntState& state,
-                                          std::vector<std::string>& damage) {
+// Reads the findings, and adds each kind of problem to the damage once. Returns the number of
+// lines, or nullopt if one is unreadable.
+std::optional<std::uint64_t> ReadFindings(const std::string& file, HuntFolderContents& contents) {
+  std::vector<std::string>& damage = contents.damage;
   std::error_code error;
   const auto text = fs::exists(file, error) ? ReadFile(file) : std::string();
   if (!text.ok()) {
     damage.emplace_back(internal::InFile(file, text.status()).message());
-    return {};
+    return std::nullopt;
   }
   std::map<std::pair<std::uint64_t, bool>, RecordedFinding> by_run;
   std::uint64_t read = 0;
@@ -143,7 +144,7 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
       continue;
     }
     ++read;
-    foreign += IsOf(hunt, *finding) ? 0 : 1;
+    foreign += IsOf(contents.hunt, *finding) ? 0 : 1;
     const std::pair key(finding->run, finding->nondeterminism.has_value());
     by_run[key] = *std::move(finding);
   }
@@ -152,19 +153,8 @@ std::vector<RecordedFinding> ReadFindings(const std::string& file, const HuntDes
     damage.push_back(file + ": " + std::to_string(foreign) + " of its " + std::to_string(read) +
                      " findings belong to a different hunt than " + kHuntFile);
   }
-  // A finding is written before the progress counts it. Older folders lack `recorded` and have only
-  // `findings`, which counts a run repeated after a kill twice until the hunt ends.
-  const std::uint64_t known = !state.hunt.empty() ? state.recorded
-                              : state.ended       ? state.findings
-                                                  : std::min<std::uint64_t>(state.findings, 1);
-  if (unread.ok() && read < known) {
-    damage.push_back(file + ": " + std::to_string(known - read) + " of " + std::to_string(known) +
-                     " findings are missing, according to " + kProgressFile +
-                     ": copy the whole directory again");
-  }
-  std::vector<RecordedFinding> findings;
-  for (auto& [run, finding] : by_run) findings.push_back(std::move(finding));
-  return findings;
+  for (auto& [run, finding] : by_run) contents.findings.push_back(std::move(finding));
+  return unread.ok() ? std::optional(read) : std::nullopt;
 }
 
 // Reads a group's folder. Returns nullopt if the folder is not a group's.
@@ -204,24 +194,6 @@ std::vector<RecordedGroup> GroupsIn(const std::string& folder,
   std::sort(groups.begin(), groups.end(),
             [](const RecordedGroup& a, const RecordedGroup& b) { return a.run < b.run; });
   return groups;
-}
-
-// An earlier version may have signed the same violations otherwise.
-void RenewSignatures(HuntFolderContents& contents) {
-  std::map<std::string, std::set<std::string>> renewed;
-  for (RecordedFinding& finding : contents.findings) {
-    if (!finding.outcome.has_value() || !finding.outcome->violation.has_value()) continue;
-    std::set<std::string>& of_stored = renewed[finding.signature];
-    of_stored.insert(finding.signature = SignatureOf(*finding.outcome->violation));
-  }
-  for (RecordedGroup& group : contents.groups) {
-    std::set<std::string> kinds;
-    for (const std::string& kind : group.kinds) {
-      const auto& now = renewed.try_emplace(kind, std::set{kind}).first->second;
-      kinds.insert(now.begin(), now.end());
-    }
-    group.kinds.assign(kinds.begin(), kinds.end());
-  }
 }
 
 // Adds the damage that a merge recorded about its input folders.
@@ -279,7 +251,7 @@ RecordedGroup Record(const FindingReport& report) {
 }
 
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b) {
-  // A report that was not shrunk is the longest, and one of an earlier release comes next.
+  // A report that was not shrunk is the longest, and one of unknown length comes next.
   const auto key = [](const RecordedGroup& each) {
     return std::tuple(each.actions == 0, each.steps == 0, each.steps, each.actions, each.run);
   };
@@ -287,13 +259,16 @@ bool IsShorter(const RecordedGroup& a, const RecordedGroup& b) {
 }
 
 absl::StatusOr<FindingReport> ReadReportFile(const std::string& file) {
-  auto report = internal::ReadValueFile<FindingReport>(file);
-  if (!report.ok()) return report;
-  if (!report->outcome.violation.has_value()) {
+  auto json = internal::ReadJsonFile(file);
+  if (!json.ok()) return json.status();
+  internal::UpgradeReport(*json);
+  FindingReport report;
+  if (auto status = FromJson(*json, report); !status.ok()) return internal::InFile(file, status);
+  if (!report.outcome.violation.has_value()) {
     return absl::InvalidArgumentError(file + ": a report without a violation");
   }
   // Look for the files in the report's folder, whatever paths the report gives.
-  for (std::string* beside : {&report->trace_file, &report->scenario_file, &report->page_file}) {
+  for (std::string* beside : {&report.trace_file, &report.scenario_file, &report.page_file}) {
     if (!beside->empty()) *beside = fs::path(file).replace_filename(fs::path(*beside).filename());
   }
   return report;
@@ -369,9 +344,14 @@ absl::StatusOr<HuntFolderContents> ReadHuntFolder(const std::string& path, bool 
                         : ": it belongs to a different hunt than " + std::string(kHuntFile))));
   }
   contents.groups = GroupsIn(path + "/" + kGroupsFolder, damaged);
-  contents.findings =
-      ReadFindings(path + "/" + kFindingsFile, contents.hunt, contents.state, contents.damage);
-  RenewSignatures(contents);
+  const std::string findings = path + "/" + kFindingsFile;
+  const std::optional<std::uint64_t> lines = ReadFindings(findings, contents);
+  internal::Upgrade(contents);
+  if (const std::uint64_t known = contents.state.recorded; lines.has_value() && *lines < known) {
+    contents.damage.push_back(absl::StrCat(findings, ": ", known - *lines, " of ", known,
+                                           " findings are missing, according to ", kProgressFile,
+                                           ": copy the whole directory again"));
+  }
   std::set<std::uint64_t> found;
   for (const RecordedFinding& finding : contents.findings) found.insert(finding.run);
   for (const RecordedGroup& group : contents.groups) {

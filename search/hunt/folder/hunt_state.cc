@@ -43,7 +43,6 @@ void Find(const std::vector<NamedTally>& named, std::string_view name, Tally& ta
   if (place != named.end()) tally = place->tally;
 }
 
-// Keys that older versions did not write may be missing.
 enum class May : std::uint8_t { kNotBeMissing, kBeMissing };
 template <class Named>
 absl::Status ReadTallies(const Json& json, const char* key, std::vector<Named>& tallies,

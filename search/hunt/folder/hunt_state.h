@@ -144,7 +144,7 @@ struct HuntState {
   std::vector<std::string> possible_faults;       // the kinds of faults that the runs may have
   std::vector<std::string> disabled;              // the invariants that the runs do not check
   bool ended = false;                             // the hunt finished or was interrupted
-  std::optional<HuntConditions> conditions = {};  // earlier versions stored none
+  std::optional<HuntConditions> conditions = {};  // see CompleteSummary()
   double shrink_seconds = 0;  // the part of `seconds` after the runs, in which findings were shrunk
   std::string no_second_process = {};  // for these two see Repetitions
   std::vector<std::string> same_in_second_process = {};

@@ -289,7 +289,7 @@ MergedHunt HuntMerger::Finish() {
     if (each.folder.empty()) continue;
     auto report = ReadReportFile(each.folder + "/" + kReportFile);
     if (!report.ok()) continue;
-    // Earlier releases stored the summary of the origin, whose nodes may be others.
+    // The summary must name the nodes of the run that the report shows.
     each.group.summary = report->shown_violation().summary;
     each.report = *std::move(report);
   }

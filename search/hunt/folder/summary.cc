@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "stampede/core/internal/node_language.h"
-#include "stampede/replay/driver/protocol_registry.h"
-#include "stampede/replay/internal/verdict.h"
+#include "stampede/hunt/folder/upgrade.h"
 
 namespace stampede {
 
@@ -89,25 +88,11 @@ HuntSummary SummaryOf(HuntDescription hunt, HuntState state, const HuntResult& r
 }
 
 absl::Status CompleteSummary(HuntSummary& summary, const ProtocolRegistry& protocols) {
-  HuntState& state = summary.state;
-  const std::vector<NamedTally>& faults = state.counts.named.faults;
-  // Without the list, all faults count as possible, provided that some fault occurred.
-  if (state.possible_faults.empty() &&
-      std::ranges::any_of(faults, [](const NamedTally& one) { return one.tally.times > 0; })) {
-    for (const NamedTally& fault : faults) state.possible_faults.push_back(fault.name);
-  }
   if (summary.hunt.outline.has_value()) {
     const auto language = static_cast<NodeLanguage>(summary.hunt.outline->language);
     SetLanguageOfNodes(language > NodeLanguage::kRustLibrary ? NodeLanguage::kOther : language);
-    return absl::OkStatus();
   }
-  const auto protocol = protocols.Find(summary.hunt.protocol);
-  if (!protocol.ok()) return protocol.status();
-  summary.hunt.outline = OutlineOf(**protocol);
-  // Nothing says that such a hunt stopped early on purpose, so it is judged like a shard.
-  if (!state.conditions.has_value())
-    state.conditions = {.caveats = CaveatsOf(**protocol, state.disabled), .is_shard = true};
-  return absl::OkStatus();
+  return Upgrade(summary, protocols);
 }
 
 }  // namespace internal

@@ -77,9 +77,8 @@ namespace internal {
 HuntSummary SummaryOf(HuntDescription hunt, HuntState state, const HuntResult& result,
                       const SeededRuns* runs);
 
-// Prepares a summary from directories for printing: fills in what earlier versions did not store,
-// and makes hints use the language of the hunt's nodes. Fails if the directories have no outline
-// and `protocols` lacks their protocol.
+// Prepares a summary from directories for printing: calls Upgrade(), which may fail, and makes
+// hints use the language of the hunt's nodes.
 absl::Status CompleteSummary(HuntSummary& summary, const ProtocolRegistry& protocols);
 
 }  // namespace internal

@@ -132,8 +132,6 @@ class HuntCaveats {
   void AddFailureRows() {
     using enum FailureRow::Status;
     std::map<std::string, RunNote> old;  // by name, since each shard has its own rows
-    // Earlier releases stored old failures as notes.
-    for (const RunNote& note : totals_.notes.Of(CaveatKind::kOldFailure)) old[note.subject] = note;
     std::map<std::string, std::vector<std::string>> evidence;
     std::uint64_t not_new = 0;
     // Then the other rows do not matter, as for --expect-finding.

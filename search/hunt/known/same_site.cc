@@ -6,10 +6,10 @@
 
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/findings/shrinker.h"
+#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/replay/failure_site.h"
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_faults.h"
-#include "stampede/scenarios/internal/earlier_wording.h"
 
 namespace stampede {
 namespace internal {
@@ -136,14 +136,7 @@ bool IsOfSameKind(const CorpusEntry& entry, const FindingReport& report) {
   if (IsKnownByPlace(violation) &&
       without_lines(entry.signature) == without_lines(report.signature))
     return true;
-  const auto of_summary = [&](const std::string& summary) {
-    return without_lines(SignatureOf({violation.invariant, summary, {}, 0, {}, {}}));
-  };
-  const Violation earlier = internal::BeforeValuesInSummaries(violation);
-  return !entry.tells_causes &&
-         (entry.signature == report.story_signature ||
-          of_summary(entry.summary) == of_summary(earlier.summary) ||
-          of_summary(entry.summary) == of_summary(internal::SummaryBeforeKinds(earlier)));
+  return internal::MatchesOldEntry(entry, report);
 }
 
 }  // namespace stampede

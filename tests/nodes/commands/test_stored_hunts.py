@@ -90,7 +90,7 @@ def test_an_unknown_limit_clears_nothing(greedy, tmp_path, flag):
     assert greedy("rerun", "found", "--no-shrink", flag, low, bug=flag)[0] == 1
     assert greedy("rerun", "found", flag, low)[0] == 0, "fixed"
     code, said = greedy(*HUNT, "--runs=1", "--resume", bug=flag)
-    assert code == 1 and "an earlier version wrote the directory" in said, said
+    assert code == 1 and "the directory does not store its limits" in said, said
     assert "1 run violates" in said, said
 
 

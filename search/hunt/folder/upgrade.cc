@@ -1,0 +1,156 @@
+#include "stampede/hunt/folder/upgrade.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "absl/time/time.h"
+#include "stampede/core/json.h"
+#include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/internal/verdict.h"
+#include "stampede/scenarios/internal/earlier_wording.h"
+
+namespace stampede::internal {
+namespace {
+
+// The same violations may have had other signatures.
+void RenewSignatures(HuntFolderContents& contents) {
+  std::map<std::string, std::set<std::string>> renewed;
+  for (RecordedFinding& finding : contents.findings) {
+    if (!finding.outcome.has_value() || !finding.outcome->violation.has_value()) continue;
+    std::set<std::string>& of_stored = renewed[finding.signature];
+    of_stored.insert(finding.signature = SignatureOf(*finding.outcome->violation));
+  }
+  for (RecordedGroup& group : contents.groups) {
+    std::set<std::string> kinds;
+    for (const std::string& kind : group.kinds) {
+      const auto& now = renewed.try_emplace(kind, std::set{kind}).first->second;
+      kinds.insert(now.begin(), now.end());
+    }
+    group.kinds.assign(kinds.begin(), kinds.end());
+  }
+}
+
+// The last value of the option, or "". Quoted words, such as the command of a node, are skipped.
+std::string ValueInCommand(const std::string& command, std::string_view option) {
+  const std::vector<std::string> parts =
+      absl::StrSplit(absl::StrReplaceAll(command, {{R"('\'')", ""}}), '\'');
+  std::string value;
+  for (std::size_t i = 0; i < parts.size(); i += 2) {
+    const std::vector<std::string> words = absl::StrSplit(parts[i], absl::ByAnyChar(" ="));
+    for (std::size_t at = 1; at < words.size(); ++at) {
+      if (words[at - 1] == option) value = words[at];
+    }
+  }
+  return value;
+}
+
+// The limits were only in the first command line. A limit that is not there stays unknown, because
+// a resumed hunt may have had it.
+void AddLimitsOfCommand(HuntFolderContents& contents) {
+  const std::string& command = contents.hunt.command;
+  StoredLimits limits;
+  if (absl::Duration span;
+      absl::ParseDuration(ValueInCommand(command, kStepTimeoutOption), &span) &&
+      span >= absl::Milliseconds(1) && span <= absl::Hours(1'000'000))
+    limits.step_timeout = Milliseconds(absl::ToInt64Milliseconds(span));
+  if (const auto bytes = ParseBytes(ValueInCommand(command, kMemoryOption)); bytes.ok())
+    limits.memory = *bytes;
+  if (limits == StoredLimits()) return;
+  for (RecordedFinding& finding : contents.findings) {
+    if (!finding.outcome.has_value() || finding.limits.has_value()) continue;
+    const std::string_view exceeded = LimitBehind(finding.outcome->violation->invariant);
+    if ((exceeded != kMemoryOption || limits.memory.has_value()) &&
+        (exceeded != kStepTimeoutOption || limits.step_timeout.has_value()))
+      finding.limits = limits;
+  }
+}
+
+// The failures that a baseline had too were notes, without their runs.
+void MoveOldFailuresToRows(HuntState& state) {
+  std::vector<RunNote>& notes = state.counts.notes.all;
+  const auto is_old_failure = [](const RunNote& note) {
+    return note.kind == EnumName(CaveatKind::kOldFailure);
+  };
+  for (const RunNote& note : notes) {
+    if (!is_old_failure(note)) continue;
+    if (!state.conditions.has_value()) state.conditions = HuntConditions{.is_shard = true};
+    FailureRow row{.name = note.subject,
+                   .status = FailureRow::Status::kOld,
+                   .failures = note.due,
+                   .runs = state.counts.runs,
+                   .old_by_seed = note.due};
+    row.example.seed = note.run_seed;
+    state.conditions->rows.push_back(std::move(row));
+  }
+  std::erase_if(notes, is_old_failure);
+}
+
+std::string SignatureOfSummary(const std::string& invariant, const std::string& summary) {
+  return SignatureOf({invariant, summary, {}, 0, {}, {}});
+}
+
+}  // namespace
+
+void Upgrade(HuntFolderContents& contents) {
+  HuntState& state = contents.state;
+  // There was only `findings`, which counts a run repeated after a kill twice until the hunt ends.
+  if (state.hunt.empty())
+    state.recorded = state.ended ? state.findings : std::min<std::uint64_t>(state.findings, 1);
+  MoveOldFailuresToRows(state);
+  RenewSignatures(contents);
+  if (!contents.hunt.limits.has_value()) AddLimitsOfCommand(contents);
+}
+
+void Upgrade(CorpusEntry& entry) {
+  if (entry.signature == SignatureOfSummary(entry.invariant, EarlierWording(entry.summary)))
+    entry.signature = SignatureOfSummary(entry.invariant, entry.summary);
+}
+
+absl::Status Upgrade(HuntSummary& summary, const ProtocolRegistry& protocols) {
+  HuntState& state = summary.state;
+  const std::vector<NamedTally>& faults = state.counts.named.faults;
+  // Without the list, all faults count as possible, provided that some fault occurred.
+  if (state.possible_faults.empty() &&
+      std::ranges::any_of(faults, [](const NamedTally& one) { return one.tally.times > 0; })) {
+    for (const NamedTally& fault : faults) state.possible_faults.push_back(fault.name);
+  }
+  if (summary.hunt.outline.has_value()) return absl::OkStatus();
+  const auto protocol = protocols.Find(summary.hunt.protocol);
+  if (!protocol.ok()) return protocol.status();
+  summary.hunt.outline = OutlineOf(**protocol);
+  // Nothing says that such a hunt stopped early on purpose, so it is judged like a shard.
+  if (!state.conditions.has_value())
+    state.conditions = {.caveats = CaveatsOf(**protocol, state.disabled), .is_shard = true};
+  return absl::OkStatus();
+}
+
+void UpgradeReport(Json& report) {
+  if (!report.is_object()) return;
+  for (const char* key : {"asides", "worths"}) report.erase(key);
+}
+
+bool MatchesOldEntry(const CorpusEntry& entry, const FindingReport& report) {
+  const Violation& violation = *report.outcome.violation;
+  const auto has_summary = [&entry](const std::string& summary) {
+    const auto plain = [&entry](const std::string& one) {
+      std::string text = SignatureOfSummary(entry.invariant, EarlierWording(one));
+      std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
+      return text;
+    };
+    return plain(summary) == plain(entry.summary);
+  };
+  if (IsFatal(violation.invariant) && violation.kind.empty() && has_summary(violation.summary))
+    return true;
+  if (entry.tells_causes) return false;
+  const Violation earlier = BeforeValuesInSummaries(violation);
+  return entry.signature == report.story_signature || has_summary(earlier.summary) ||
+         has_summary(SummaryBeforeKinds(earlier));
+}
+
+}  // namespace stampede::internal

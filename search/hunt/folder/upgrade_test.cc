@@ -1,0 +1,71 @@
+#include "stampede/hunt/folder/upgrade.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "stampede/core/json.h"
+
+namespace stampede::internal {
+namespace {
+
+HuntFolderContents FolderWithViolation(const std::string& invariant, const std::string& summary) {
+  Finding finding{};
+  finding.outcome.violation = {invariant, summary, {}, 0, {}, {}};
+  HuntFolderContents contents;
+  contents.findings = {Record(finding, "")};
+  return contents;
+}
+
+TEST(FolderUpgrade, RecomputesTheSignaturesOfFindingsAndGroups) {
+  HuntFolderContents contents = FolderWithViolation("echo", "c0 does not echo the request");
+  const std::string signature = contents.findings[0].signature;
+  contents.findings[0].signature = "echo: c# is no echo";
+  contents.groups.emplace_back().kinds = {"echo: c# is no echo"};
+  Upgrade(contents);
+  EXPECT_EQ(contents.findings[0].signature, signature);
+  EXPECT_EQ(contents.groups[0].kinds, std::vector{signature});
+}
+
+TEST(FolderUpgrade, RecomputesTheSignatureOfAnEntryThatIsOfItsSummary) {
+  const RecordedFinding finding =
+      FolderWithViolation("echo", "c0 does not echo the request").findings[0];
+  CorpusEntry entry;
+  entry.invariant = finding.invariant;
+  entry.summary = finding.summary;
+  entry.signature = "echo: c# is no echo";
+  Upgrade(entry);
+  EXPECT_EQ(entry.signature, finding.signature);
+  entry.signature = "echo at a client in Reply";
+  Upgrade(entry);
+  EXPECT_EQ(entry.signature, "echo at a client in Reply");
+}
+
+TEST(FolderUpgrade, TakesLimitsFromTheCommandButNotFromThatOfANode) {
+  HuntFolderContents contents = FolderWithViolation("echo", "no echo");
+  contents.hunt.command = R"(stampede hunt --node 'node '\''a'\'' --memory 1G' --step-timeout=2s)";
+  Upgrade(contents);
+  EXPECT_EQ(contents.findings[0].limits, StoredLimits{.step_timeout = Seconds(2)});
+}
+
+TEST(FolderUpgrade, TurnsNotesOfOldFailuresIntoRows) {
+  HuntFolderContents contents;
+  contents.state.counts.notes.all = {{"old-failure", "echo: no echo", 3, 0, 7}};
+  Upgrade(contents);
+  EXPECT_TRUE(contents.state.counts.notes.all.empty());
+  const FailureRow row = contents.state.conditions.value().rows.at(0);
+  EXPECT_EQ(row.name, "echo: no echo");
+  EXPECT_EQ(row.status, FailureRow::Status::kOld);
+  EXPECT_EQ(row.failures, 3);
+  EXPECT_EQ(row.example.seed, 7);
+}
+
+TEST(FolderUpgrade, DropsTheUnusedKeysOfAReport) {
+  Json json = *ParseJson(R"({"count": 2, "asides": [1], "worths": []})");
+  UpgradeReport(json);
+  FindingReport report;
+  EXPECT_TRUE(FromJson(json, report).ok());
+  EXPECT_EQ(report.count, 2);
+}
+
+}  // namespace
+}  // namespace stampede::internal
