@@ -68,17 +68,4 @@ absl::StatusOr<Recording> internal::RecordSource(const RunSource& source) {
   return recorder.Finish(made->outcome, source.RemarkOn(*made));
 }
 
-absl::StatusOr<Recording> RecordSeed(const SeededRuns& runs, std::uint64_t seed) {
-  return RecordSource(*internal::SourceOfSeed(runs, seed));
-}
-
-absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
-                                         const scenario::Scenario& scenario) {
-  return RecordSource(*internal::SourceOfScenario(protocol, scenario));
-}
-
-absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::string_view text) {
-  return RecordSource(*internal::SourceOfTrace(protocol, std::string(text)));
-}
-
 }  // namespace stampede

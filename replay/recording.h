@@ -36,15 +36,9 @@ struct Recording {
   std::size_t count() const { return decisions->count() + commands.size(); }
 };
 
-// Each function executes the run to its end and records it. An error means that the input is
-// invalid.
-absl::StatusOr<Recording> RecordSeed(const SeededRuns& runs, std::uint64_t seed);
-absl::StatusOr<Recording> RecordScenario(const ProtocolDriver& protocol,
-                                         const scenario::Scenario& scenario);
-absl::StatusOr<Recording> RecordTrace(const ProtocolDriver& protocol, std::string_view text);
-
 namespace internal {
 class RunSource;
+// Executes the run to its end and records it. An error means that the input is invalid.
 absl::StatusOr<Recording> RecordSource(const RunSource& source);
 }  // namespace internal
 

@@ -76,8 +76,12 @@ class TraceSource final : public RunSource {
                       ", or the protocol is not deterministic. `replay --tolerant` goes on.\n");
       return made;
     }
-    if (replayed->was_otherwise)
-      absl::StrAppend(&made.account, kChanged, ": it was replayed as with --tolerant.\n");
+    if (replayed->was_otherwise) {
+      absl::StrAppend(&made.account, kChanged, ": it was replayed as with --tolerant",
+                      protocol().vocabulary().is_of_binaries()
+                          ? absl::StrCat(", on kernel ", kKernelVersion, ".\n")
+                          : ".\n");
+    }
     absl::StrAppend(&made.account, applied, ".\n");
     return made;
   }
@@ -220,12 +224,15 @@ absl::StatusOr<MadeRun> RunSource::MakeWhole(const RunOutputs& outputs) const {
 Rechecked RunSource::Recheck(const MadeRun& made, SearchChoice::Depth depth) const {
   const bool has_passed = !made.outcome.violation.has_value() && !made.is_refused &&
                           made.outcome.ending != Ending::kInterrupted;
-  return has_passed && !check_.invariant.empty() ? RecheckPassed(made, depth) : Rechecked();
+  const bool may_fail =
+      !check_.invariant.empty() || (kind() == Kind::kScenario && scenario()->tries_ending);
+  return has_passed && may_fail ? RecheckPassed(made, depth) : Rechecked();
 }
 
 std::string RunSource::RemarkOn(const MadeRun& made) const {
   const Rechecked rechecked = Recheck(made, SearchChoice::Depth::kNone);
   std::string text = made.remark;
+  if (rechecked.failing.has_value() && check_.invariant.empty()) AddSentence(rechecked.note, text);
   if (!rechecked.stale.empty())
     AddSentence(MakeCaveat(CaveatKind::kStale, {rechecked.stale}).text, text);
   AddSentence(rechecked.doubt, text);

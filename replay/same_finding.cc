@@ -13,8 +13,6 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/run_position.h"
-#include "stampede/replay/failure_site.h"
-#include "stampede/scenarios/internal/earlier_wording.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede {
@@ -139,8 +137,7 @@ std::string SignatureOf(const Violation& violation) {
   // Two assertions with one claim differ in their places.
   if (!violation.kind.empty() && violation.kind != internal::kAssertionKind)
     return head + violation.kind;
-  const std::string wording = internal::EarlierWording(violation.summary);
-  const std::string_view summary = wording;
+  const std::string_view summary = violation.summary;
   if (IsFatal(violation.invariant)) {
     // A failed check names its place first, and then its values.
     const auto end = EndOfPlace(summary);
@@ -200,10 +197,6 @@ std::string GroupId(const std::string& signature) {
   std::uint64_t hash = 0;
   for (const char letter : signature) hash = Mix(hash, static_cast<unsigned char>(letter));
   return absl::StrCat(absl::Hex(hash >> 16, absl::kZeroPad12));
-}
-
-std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scenario& shrunk) {
-  return internal::SiteOf(protocol, shrunk).signature;
 }
 
 }  // namespace stampede

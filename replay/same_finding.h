@@ -2,9 +2,8 @@
 //
 // - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks one run of
 //   each. GroupId() names their folder.
-// - StorySignature() looks at the shrunk scenario. A corpus guesses that findings are one bug if
-// they
-//   share it, and need the same faults (shrink/scenario_faults.h).
+// - SiteOf() (failure_site.h) looks at the shrunk scenario. A corpus guesses that findings are one
+//   bug if they share its signature, and need the same faults (shrink/scenario_faults.h).
 #ifndef STAMPEDE_REPLAY_SAME_FINDING_H_
 #define STAMPEDE_REPLAY_SAME_FINDING_H_
 
@@ -31,10 +30,6 @@ bool IsKnownByPlace(const Violation& violation);
 // For the signature of each violation, the first that differs from it only in keys. A key without
 // quotes or digits looks like any word, and is told only by taking many values.
 std::map<std::string, std::string> FirstsButForKeys(const std::vector<Violation>& violations);
-
-// The signature of a shrunk scenario (failure_site.h), or "" if it does not fail.
-// REQUIRES: no step kills the process.
-std::string StorySignature(const ProtocolDriver& protocol, const scenario::Scenario& shrunk);
 
 // Twelve hexadecimal digits that name the group of `signature`.
 std::string GroupId(const std::string& signature);

@@ -97,7 +97,7 @@ void ScenarioRecorder::OnHeal(const FaultState& lasting) {
   for (TimedFault& fault : Unite(last)) {
     add(scenario::Inject{std::move(fault), std::nullopt, true});
   }
-  add(scenario::Heal{});
+  add(scenario::Heal{{}, /*is_permanent=*/true});
 }
 
 void ScenarioRecorder::OnCommand(const Command& command, Time now) {
@@ -225,7 +225,7 @@ void ScenarioRecorder::EndFaults(const std::vector<FaultSpans::Span>& ended, std
 }
 
 scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
-  scenario::Scenario scenario;
+  scenario::Scenario scenario = scenario::EmptyRecording();
   EndFaults(holding_.Clear(), std::nullopt, 0);
   for (Waiting& one : waiting_) {
     Add(one.since, scenario::AtTime{one.since},

@@ -236,9 +236,11 @@ class TraceReader {
       return Error("/cluster is missing: an object with replicas, clients and config");
     }
     RunSpec& spec = trace_.spec;
-    spec.config = JsonLine(cluster["config"]);
+    Json config = cluster["config"];
+    const bool had_older_kernel = MigrateSettingsOfTrace(config, vocabulary_);
+    spec.config = JsonLine(config);
     const Json behaviour = json.value("behaviour", Json());
-    if (!behaviour.is_null()) {
+    if (!behaviour.is_null() && !had_older_kernel) {
       Keep(FromJson(behaviour, trace_.behaviour.emplace(), "/behaviour"));
     }
     Keep(FromJson(cluster.value("replicas", Json()), spec.replicas, "/cluster/replicas"));

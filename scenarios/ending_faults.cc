@@ -32,7 +32,7 @@ bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t index, 
 
 bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t index, RunControl& run) {
   if (action.links.empty()) {
-    if (!run.healed() && HealEverything(run)) effects_.Touch({index});
+    if (!run.healed() && HealEverything(action.is_permanent, run)) effects_.Touch({index});
     return true;
   }
   for (std::size_t i = 0; i < action.links.size() && !run.healed(); ++i) {
@@ -42,14 +42,15 @@ bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t index, Ru
   return true;
 }
 
-bool ScenarioDriver::HealEverything(RunControl& run) {
+bool ScenarioDriver::HealEverything(bool is_permanent, RunControl& run) {
   ScenarioAdversary& adversary = AdversaryOf(run);
   const bool is_first = !std::exchange(has_healed_all_, true);
   bool has_ended = run.held() > 0 || HoldsTimersOrSyncs() ||
                    (is_first && (scenario_->manual_delivery || scenario_->random.has_value()));
   has_ended |= adversary.EndAllButLasting();
   has_ended |= EndRules([](const Rule& rule) { return !rule.applies_from_start; }, run);
-  if (scenario_->version < 3) {
+  if (is_permanent) {
+    has_healed_permanently_ = true;
     run.Do(HealAll{});
     return has_ended || scenario_->workload.has_value();  // its clients stop
   }
@@ -101,7 +102,7 @@ bool ScenarioDriver::Perform(const scenario::EndRule& action, std::size_t index,
 // Steps can trigger each other in a cycle. Only the first time counts, so that the wait ends.
 void ScenarioDriver::AwaitEndOf(std::size_t index, std::optional<Duration> span,
                                 const RunControl& run) {
-  if (scenario_->version >= 3 && span.has_value()) span_ends_.try_emplace(index, run.now() + *span);
+  if (span.has_value()) span_ends_.try_emplace(index, run.now() + *span);
 }
 
 bool ScenarioDriver::IsInForce(std::size_t index, RunControl& run) const {
@@ -116,7 +117,7 @@ bool ScenarioDriver::IsInForce(std::size_t index, RunControl& run) const {
 }
 
 bool ScenarioDriver::WaitsForTimeline(RunControl& run) {
-  if (scenario_->version < 3) return false;
+  if (scenario_->ends_exactly) return false;
   // The events of that very time belong to the step: a client sends its operation, or a node boots.
   const auto waits_for = [&](Time time) {
     deadline_ = time + Microseconds(1);
@@ -144,7 +145,7 @@ void ScenarioDriver::NotePostponedMessages(RunControl& run) {
 
 // A file that ends with `invoke` would pass before any replica has seen the operation.
 bool ScenarioDriver::WaitsForResponses(const RunControl& run) {
-  if (scenario_->version < 3 || (scenario_->manual_delivery && !has_healed_all_)) return false;
+  if (scenario_->ends_exactly || (scenario_->manual_delivery && !has_healed_all_)) return false;
   deadline_ = responses_until_;
   for (std::uint16_t client = 0; client < scenario_->clients && run.now() < deadline_; ++client) {
     if (run.HasWork(client)) return true;

@@ -88,8 +88,8 @@ ScenarioFileResult RunInDepot(const std::string& steps, const std::string& head 
   ProtocolRegistry protocols;
   protocols.Add(std::make_unique<TypedProtocolDriver<Depot>>());
   const std::string file = testing::TempDir() + "/depot_" + std::to_string(getpid()) + ".json";
-  std::ofstream(file) << R"({"protocol": "depot", "cluster": {"clients": 0}, )" << head
-                      << R"("steps": [)" << steps << R"(], "expect": "pass"})";
+  std::ofstream(file) << R"({"version": 2, "protocol": "depot", "cluster": {"clients": 0}, )"
+                      << head << R"("steps": [)" << steps << R"(], "expect": "pass"})";
   ScenarioFileResult result = RunScenarioFile(file, protocols);
   std::remove(file.c_str());
   EXPECT_EQ(result.error, "") << steps;

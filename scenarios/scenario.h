@@ -34,7 +34,7 @@
 
 namespace stampede {
 
-// The newest version of the format.
+// The version of the format that is written. internal/migrate.h converts older files.
 inline constexpr int kScenarioVersion = 3;
 
 }  // namespace stampede
@@ -139,10 +139,11 @@ struct Restart {
   NodeId node;
   STAMPEDE_FIELDS(Restart, node)
 };
-// Ends the cuts of these links. Without links, ends all faults; before version 3, permanently.
+// Ends the cuts of these links. Without links, ends all faults.
 struct Heal {
   std::vector<LinkPattern> links;
-  STAMPEDE_FIELDS(Heal, links)
+  bool is_permanent = false;  // as in Settle, no fault can follow and the liveness checks begin
+  STAMPEDE_FIELDS(Heal, links, is_permanent)
 };
 struct Run {
   Duration span;
@@ -233,6 +234,13 @@ struct Step {
   friend bool operator==(const Step&, const Step&) = default;
 };
 
+// Fits a violation whose kind starts with `kind`, if one of its lines has the parts in this order.
+struct Quotation {
+  std::string kind;
+  std::vector<std::string> parts;
+  bool is_of_summary = false;  // its details do not count
+};
+
 struct Expectation {
   std::string violation;       // the invariant's name; empty: none
   std::optional<NodeId> node;  // the node whose step violates the invariant
@@ -241,7 +249,8 @@ struct Expectation {
   // protocol promises. `no_progress_within`: the violation "progress" must occur with that bound.
   bool progress = false;
   std::optional<Duration> no_progress_within;
-  std::string kind = {};  // of the violation; empty: any
+  std::string kind = {};                           // of the violation; empty: any
+  Origin<std::vector<Quotation>> says_today = {};  // what `says` may have been reworded to
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
 
@@ -278,11 +287,6 @@ struct Flexible {
 // What a generated scenario records of its failure. See replay/regression/regression.h.
 struct SavedFinding {
   std::string violation;
-  // These four are unused, and remain so that programs keep compiling.
-  std::vector<std::string> reaches;
-  std::uint64_t applied = 0;
-  std::string run;
-  bool is_fixed = false;
   bool is_beyond_fault_model = false;      // the failing run was, so later ones may be
   bool demands_progress = false;           // see RunSettings
   Duration max_jump = ClockBounds().jump;  // the hunt's bound on clock jumps
@@ -305,8 +309,8 @@ struct Scenario {
   Duration latency_min = Microseconds(300);
   Duration latency_max = Microseconds(700);
   std::uint64_t network_salt = 0;
-  std::optional<bool> ordered;              // TCP-like links; unset: as the protocol declares
-  std::optional<bool> connection_per_call;  // as in NetworkOptions; unset: true from version 3 on
+  std::optional<bool> ordered;      // TCP-like links; unset: as the protocol declares
+  bool connection_per_call = true;  // as in NetworkOptions
   bool manual_timers = false;
   Duration clock_offset_max;
   std::uint64_t entropy_salt = 0;
@@ -331,7 +335,6 @@ struct Scenario {
   std::optional<ExamOptions> exam = {};  // see ExamOf()
   std::optional<Flexible> flexible = {};
   std::optional<SavedFinding> finding = {};
-  int version = 2;  // of the format, whose rules and defaults apply. Version 1 is read as 2
   ByzantineOptions byzantine = {};        // `replicas` includes its twins, unlike in the file
   std::optional<bool> stops_midway = {};  // see ChecksEnding()
   bool assumes_led_majority = false;      // see RunSettings
@@ -339,20 +342,36 @@ struct Scenario {
   // LimitsToStore() on when a finding has them.
   std::optional<std::vector<Guarantee>> guarantees = {};
   std::optional<StoredLimits> limits = {};
+  // `settle` and the end of the file do not wait for timed steps, faults or responses.
+  bool ends_exactly = false;
+  // Unless `stops_midway` is set, a run that passes is repeated with the usual ending, and a
+  // violation there fails the scenario.
+  bool tries_ending = false;
+  // If false, that violation gets a warning in any case, and so do steps without effect.
+  bool is_strict = true;
+  // Why its file may no longer test what it did before it was migrated; empty: it does.
+  Origin<std::string> remark = {};
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
+
+// The start of a scenario that repeats a run. That run may have ended in the middle of a fault, and
+// some of its faults may have hit nothing.
+inline Scenario EmptyRecording() {
+  Scenario scenario;
+  scenario.ends_exactly = true;
+  scenario.is_strict = false;
+  return scenario;
+}
 
 }  // namespace stampede::scenario
 
 namespace stampede {
 
 // The exam that follows the scenario's last step. A scenario that does not say has one only if it
-// ends with `settle`, expects a violation and has no `finding`, so that an old one keeps its
-// outcome.
+// ends with `settle`, expects a violation and has no `finding`.
 ExamOptions ExamOf(const scenario::Scenario& scenario);
 
-// Whether the run goes on after the last step, until it has shown what came of the steps. Unless
-// the file says, that begins with version 3.
+// Whether the run goes on after the last step, until it has shown what came of the steps.
 bool ChecksEnding(const scenario::Scenario& scenario);
 
 // The name of the scenario's protocol, or an error if `text` is not a scenario.

@@ -64,8 +64,7 @@ bool ScenarioDriver::AddRule(const scenario::OnMessages& on, std::size_t message
       AdversaryOf(run).Rule(pattern, MessageFaultOf(on), every, std::move(filter), on.holds_copy);
   Rule& rule = rules_[number] = {{index, message}, std::nullopt, !arranged_};
   if (on.verb == scenario::OnMessages::Verb::kDuplicate) rule.duplicates = pattern;
-  if (scenario_->version >= 3 && (rule.duplicates.has_value() || on.by > Duration()))
-    postponing_[number] = on.by;
+  if (rule.duplicates.has_value() || on.by > Duration()) postponing_[number] = on.by;
   if (on.span.has_value()) rule.until = run.now() + *on.span;
   AwaitEndOf(index, on.span, run);
   holds_copies_ |= on.holds_copy;
@@ -80,8 +79,8 @@ bool ScenarioDriver::RefuseTriggeredWait() {
 bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
   if (!run.healed()) return true;
   why_ = "the faults have already healed, so no new fault can be injected";
-  why_ += scenario_->version < 3
-              ? R"(. With "version": 3, faults can follow {"heal": "all"})"
+  why_ += has_healed_permanently_
+              ? R"(. Faults can follow only {"heal": "all"}, and only with "version": 3)"
               : R"(. Between two phases, use {"heal": "all"} and "until" instead of "settle")";
   return false;
 }

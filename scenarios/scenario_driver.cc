@@ -54,27 +54,26 @@ const char* KindOfFailedStep(const scenario::Scenario& scenario, std::size_t ind
 // Whether a step looks at the nodes after healing. An operation that a client asked again would
 // change what that step sees.
 bool LooksAfterHealing(const scenario::Scenario& scenario) {
-  const auto heals = [&](const scenario::Step& step) { return HealsPermanently(scenario, step); };
   const auto in_order = [](const scenario::Step& step) {
     return std::holds_alternative<scenario::InOrder>(step.trigger);
   };
   bool healed =
       scenario.random.has_value() || std::ranges::any_of(scenario.steps, [&](const auto& step) {
-        return heals(step) && !in_order(step);
+        return HealsPermanently(step) && !in_order(step);
       });
   for (const scenario::Step& step : scenario.steps) {
     const bool looks = IsCheck(step.action) || std::holds_alternative<scenario::Until>(step.action);
     if (looks && (healed || !in_order(step))) return true;
-    healed = healed || heals(step);
+    healed = healed || HealsPermanently(step);
   }
   return false;
 }
 
 }  // namespace
 
-bool HealsPermanently(const scenario::Scenario& scenario, const scenario::Step& step) {
+bool HealsPermanently(const scenario::Step& step) {
   const auto* heal = std::get_if<scenario::Heal>(&step.action);
-  return (heal != nullptr && heal->links.empty() && scenario.version < 3) ||
+  return (heal != nullptr && heal->is_permanent) ||
          std::holds_alternative<scenario::Settle>(step.action);
 }
 
@@ -88,8 +87,7 @@ ExamOptions ExamOf(const scenario::Scenario& scenario) {
 RunSettings SettingsOf(const scenario::Scenario& scenario) {
   RunSettings settings;
   settings.network = {scenario.latency_min, scenario.latency_max, scenario.network_salt,
-                      scenario.ordered.value_or(false),
-                      scenario.connection_per_call.value_or(scenario.version >= 3)};
+                      scenario.ordered.value_or(false), scenario.connection_per_call};
   if (scenario.workload.has_value()) {
     settings.workload.think_min = scenario.workload->think_min;
     settings.workload.think_max = scenario.workload->think_max;
@@ -387,8 +385,8 @@ void ScenarioDriver::ListIneffectiveSteps(bool went_well, RunControl& run) {
   }
   if (has_begun || !went_well || tolerant_) return;
   result_.stuck = R"(it ended before any of its steps began. Add a "run" or "until" step)";
-  if (scenario_->version < 3)
-    result_.stuck += R"(, or write "version": 3, which waits for steps with "at")";
+  if (scenario_->ends_exactly)
+    result_.stuck += R"(, or write "ends_exactly": false, which waits for steps with "at")";
 }
 
 // Files each step under its trigger, and sets up the steps that apply from the start.
@@ -458,7 +456,7 @@ bool ScenarioDriver::DoDue(RunControl& run) {
     return true;
   }
   triggered_invocations_.erase(due.step);
-  if (scenario_->version >= 3 && triggered_.insert(due.step).second) latest_triggered_ = run.now();
+  if (triggered_.insert(due.step).second) latest_triggered_ = run.now();
   const scenario::Action& action = scenario_->steps[due.step].action;
   if (Perform(due.step, run)) {
     Finished(due.step, run);
@@ -575,7 +573,7 @@ bool ScenarioDriver::CrashesNext() const {
 // In an exact schedule, the syncs of one step complete before the next step, unless that is a
 // crash.
 void ScenarioDriver::DrainDisks(RunControl& run) const {
-  if (has_healed_all_ && scenario_->version >= 3) return;
+  if (has_healed_all_ && !has_healed_permanently_) return;
   if (scenario_->manual_timers && scenario_->manual_delivery) run.DrainDisks();
 }
 

@@ -30,7 +30,7 @@ RunSettings SettingsOf(const scenario::Scenario& scenario);
 std::unique_ptr<Adversary> AdversaryOf(const scenario::Scenario& scenario, AnyAdversary beneath);
 
 // Whether no fault can begin after this step.
-bool HealsPermanently(const scenario::Scenario& scenario, const scenario::Step& step);
+bool HealsPermanently(const scenario::Step& step);
 
 // By message type: whether the scenario names it, in a step or in Flexible::holds.
 std::vector<bool> ScheduledTypes(const scenario::Scenario& scenario, const Vocabulary& vocabulary);
@@ -152,7 +152,7 @@ class ScenarioDriver final : public RunDriver {
   bool IsActive(std::size_t rule, RunControl& run) const;
   // These two return whether they ended anything.
   bool EndRules(absl::FunctionRef<bool(const Rule&)> matches, RunControl& run);
-  bool HealEverything(RunControl& run);
+  bool HealEverything(bool is_permanent, RunControl& run);
   bool HoldsTimersOrSyncs() const;
   void MakeTimersAndSyncsAutomatic(RunControl& run);
   void AwaitEndOf(std::size_t index, std::optional<Duration> span, const RunControl& run);
@@ -249,6 +249,7 @@ class ScenarioDriver final : public RunDriver {
   bool holds_copies_ = false;
   bool is_automatic_ = false;
   bool has_healed_all_ = false;
+  bool has_healed_permanently_ = false;  // by a step `heal`
   Time latest_step_at_;
   std::map<std::uint16_t, std::string> last_operations_;  // by client, until the ending retries it
   std::set<std::pair<std::uint16_t, std::uint64_t>> invoked_after_healing_;  // clients and numbers

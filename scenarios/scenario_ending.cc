@@ -26,7 +26,7 @@ bool IsOutage(const scenario::Action& action) {
 }  // namespace
 
 bool ChecksEnding(const scenario::Scenario& scenario) {
-  return !scenario.stops_midway.value_or(scenario.version < 3 || scenario.finding.has_value() ||
+  return !scenario.stops_midway.value_or(scenario.ends_exactly || scenario.finding.has_value() ||
                                          scenario.flexible.has_value());
 }
 

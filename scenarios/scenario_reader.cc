@@ -12,6 +12,7 @@
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/progress.h"
 #include "stampede/scenarios/internal/byzantine_json.h"
+#include "stampede/scenarios/internal/earlier_wording.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/finding_json.h"
@@ -110,8 +111,7 @@ absl::Status ReadCluster(const Json* given, const Vocabulary& vocabulary, Scenar
   if (const Json* groups = cluster.Find("groups"))
     cluster.ReportError(ReadGroupSizes(*groups, roles, scenario.groups));
   if (!roles.empty()) scenario.replicas = ClusterLayout(roles, scenario.groups, 0).replicas();
-  if (scenario.version >= 3 && vocabulary.only_replicas > 0)
-    scenario.replicas = vocabulary.only_replicas;
+  if (vocabulary.only_replicas > 0) scenario.replicas = vocabulary.only_replicas;
   cluster.Get("replicas", scenario.replicas);
   const ClusterLayout layout(roles, scenario.groups, scenario.replicas);
   scenario.groups = layout.sizes();
@@ -140,8 +140,7 @@ absl::Status ReadNetwork(const Json* json, Scenario& scenario) {
   network.Get("latency_max", scenario.latency_max);
   network.Get("salt", scenario.network_salt);
   if (bool ordered = false; network.Get("ordered", ordered)) scenario.ordered = ordered;
-  if (bool is_on = false; network.Get("connection_per_call", is_on))
-    scenario.connection_per_call = is_on;
+  network.Get("connection_per_call", scenario.connection_per_call);
   return network.Finish();
 }
 
@@ -207,6 +206,7 @@ absl::Status ReadExpectation(const Json* json, const ClusterLayout& layout, Scen
   if (expect.Get("node", node, parse_node)) scenario.expect.node = node;
   expect.Get("kind", scenario.expect.kind);
   expect.Get("says", scenario.expect.says);
+  scenario.expect.says_today.value = internal::InCurrentWording(scenario.expect.says);
   bool progress = true;
   scenario.expect.progress = expect.Get("progress", progress);
   const bool none = expect.Get("no_progress_within", scenario.expect.no_progress_within);
@@ -359,7 +359,7 @@ std::size_t IndexInFile(const Step& step) {
   return index;
 }
 
-// Parses the file and migrates it to the current version.
+// Parses the file, and refuses a later version.
 absl::StatusOr<Json> ReadJson(std::string_view text) {
   auto json = ParseJson(text, /*comments=*/true);
   if (!json.ok()) return json;
@@ -367,18 +367,17 @@ absl::StatusOr<Json> ReadJson(std::string_view text) {
     const auto status = CheckVersion((*json)["version"], kScenarioVersion, "/version", "scenario");
     if (!status.ok()) return status;
   }
-  MigrateScenario(*json);
   return json;
 }
 
 // Errors begin with a JSON pointer.
 absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& vocabulary) {
-  const auto json = ReadJson(text);
+  auto json = ReadJson(text);
   if (!json.ok()) return json.status();
   Scenario scenario;
+  scenario.remark.value = MigrateScenario(*json, vocabulary);
   ObjectReader fields(*json, "");
-  fields.Get("version", scenario.version);  // ReadJson has checked it
-  scenario.version = std::max(scenario.version, 2);
+  fields.Find("version");  // ReadJson has checked it
   std::string schema;
   fields.Get("$schema", schema);
   fields.Get("title", scenario.title);
@@ -412,6 +411,9 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadRandom(fields.Find("random"), scenario));
   fields.ReportError(ReadExam(fields.Find("exam"), scenario));
   fields.Get("disable", scenario.disable);
+  fields.Get("ends_exactly", scenario.ends_exactly);
+  fields.Get("tries_ending", scenario.tries_ending);
+  fields.Get("strict", scenario.is_strict);
   fields.Get("stops_midway", scenario.stops_midway);
   fields.Get("bounds_on_leaders", scenario.bounds_on_leaders);
   internal::ReadFinding(fields, scenario);

@@ -1,7 +1,8 @@
 #include "stampede/scenarios/scenario_result.h"
 
+#include <algorithm>
+
 #include "absl/strings/strip.h"
-#include "stampede/scenarios/internal/earlier_wording.h"
 
 namespace stampede {
 namespace {
@@ -22,6 +23,21 @@ std::string NoteOnEnding(const ScenarioResult& result) {
 }
 
 }  // namespace
+
+bool Fits(const scenario::Quotation& quotation, const Violation& violation) {
+  const auto has_parts = [&](const std::string& line) {
+    std::size_t next = 0;
+    for (const std::string& part : quotation.parts) {
+      next = line.find(part, next);
+      if (next == std::string::npos) return false;
+      next += part.size();
+    }
+    return true;
+  };
+  return violation.kind.starts_with(quotation.kind) &&
+         (has_parts(violation.summary) ||
+          (!quotation.is_of_summary && std::ranges::any_of(violation.details, has_parts)));
+}
 
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result) {
   if (expect.progress && result.run.halted()) {
@@ -60,16 +76,10 @@ std::string Disagreement(const scenario::Expectation& expect, const ScenarioResu
     return expected + " of the kind \"" + expect.kind + "\", but its kind is \"" + violation.kind +
            "\": " + violation.summary;
   }
-  const auto says_it = [&](const std::string& line) {
-    return line.find(expect.says) != line.npos ||
-           internal::EarlierWording(line).find(expect.says) != line.npos;
+  const auto fits = [&](const scenario::Quotation& quotation) {
+    return Fits(quotation, violation);
   };
-  const auto any_line_says_it = [&](const Violation& worded) {
-    return says_it(worded.summary) || std::ranges::any_of(worded.details, says_it) ||
-           says_it(internal::SummaryBeforeKinds(worded));
-  };
-  if (!any_line_says_it(violation) &&
-      !any_line_says_it(internal::BeforeValuesInSummaries(violation))) {
+  if (!fits({"", {expect.says}}) && std::ranges::none_of(expect.says_today.value, fits)) {
     return expected + " that says \"" + expect.says + "\", but it says: " + violation.summary +
            (violation.kind.empty() ? "" : R"( (its "kind" is ")" + violation.kind + "\")");
   }

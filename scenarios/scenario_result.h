@@ -74,6 +74,8 @@ struct ScenarioResult {
   }
 };
 
+bool Fits(const scenario::Quotation& quotation, const Violation& violation);
+
 // A sentence that says how the result differs from the expectation; empty if they agree.
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result);
 

@@ -86,6 +86,67 @@ TEST(Scenario, DoesNotPassWhereACheckGaveUp) {
   EXPECT_THAT(Disagreement({}, result), testing::HasSubstr("gave up"));
 }
 
+scenario::Expectation ExpectationThatSays(const std::string& invariant, const std::string& says) {
+  const Json file = {{"protocol", "vsr"},
+                     {"steps", Json::array()},
+                     {"expect", {{"violation", invariant}, {"says", says}}}};
+  return ParseScenario(JsonLine(file), RunnerOf("vsr").vocabulary()).value().expect;
+}
+
+TEST(Scenario, SaysMayQuoteAnyPartOfAnEarlierMessageButNothingElse) {
+  const struct {
+    std::string kind;
+    std::string today;
+    std::vector<std::string> earlier;
+    std::vector<std::string> others;
+  } cases[] = {
+      {"not-linearizable",
+       "c1: get x returned 5, which is not linearizable",
+       {"the response to c1 is not linearizable", "its get x, was answered 5",
+        "the operation \"get x\" was answered 5",
+        "c1 got an answer that no order of the operations gives"},
+       {"the response to c2 is not linearizable", "its get y, was answered 5", "was answered 6",
+        "c1 got an answer that repeats an id", "no single log gives", "hello"}},
+      {"invented-value",
+       "c0: read returned 9, which contains an invented value",
+       {"c0 got an answer that holds something invented",
+        "the response to c0 contains an invented value"},
+       {"no order of the operations gives", "c0 is not linearizable"}},
+      {"replaced-operation",
+       "r1 executed two different operations at log index 4",
+       {"r1 executed another operation 4 than it did earlier"},
+       {"r1 executed another operation 5 than it did earlier", "got an answer"}},
+      {"",
+       "r0 executed two different commands at log index 7",
+       {"r0 now and r0 earlier execute different commands at place 7"},
+       {"commands at place 8", "r1 now and r1 earlier"}},
+      {"deadline",
+       "c0 has no response 30s after healing",
+       {"30s of virtual time after everything healed"},
+       {"10s of virtual time", "after all but lasting faults ended"}},
+      // A user's own message may have a phrase that ours have lost.
+      {"", "the node read that page twice", {"the node read that page twice"}, {"final read"}},
+  };
+  for (const auto& [kind, today, earlier, others] : cases) {
+    ScenarioResult result;
+    result.run.violation = {"check", today, {"  c2: get y returned 6, which was stale"}, 0, {}, {}};
+    result.run.violation->kind = kind;
+    const auto matches = [&result](const std::string& says) {
+      return Disagreement(ExpectationThatSays("check", says), result).empty();
+    };
+    for (const std::string& says : others) EXPECT_FALSE(matches(says)) << says;
+    for (const std::string& whole : earlier) {
+      for (std::size_t begin = 0; begin < whole.size(); begin = whole.find(' ', begin + 1)) {
+        for (std::size_t end = whole.size(); end > begin && end != std::string::npos;
+             end = whole.rfind(' ', end - 1)) {
+          const std::string says = whole.substr(begin, end - begin);
+          EXPECT_TRUE(matches(says) && matches(says.substr(1))) << "'" << says << "' of " << whole;
+        }
+      }
+    }
+  }
+}
+
 TEST(Scenario, SaysMatchesTheCurrentAndTheEarlierWording) {
   const ProtocolDriver& vsr = RunnerOf("vsr");
   const auto scenario = ParseScenario(R"({
@@ -102,9 +163,7 @@ TEST(Scenario, SaysMatchesTheCurrentAndTheEarlierWording) {
   const auto result = vsr.RunScenario(*scenario, false, {});
   ASSERT_TRUE(result.ok()) << result.status();
   const auto disagreement = [&](const std::string& says) {
-    auto expect = scenario->expect;
-    expect.says = says;
-    return Disagreement(expect, *result);
+    return Disagreement(ExpectationThatSays(scenario->expect.violation, says), *result);
   };
   EXPECT_EQ(disagreement("c0 is waiting for a response to"), "");
   EXPECT_EQ(disagreement("c0 waits for the answer to"), "");

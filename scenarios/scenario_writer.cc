@@ -105,7 +105,8 @@ class ActionWriter {
   }
   void operator()(const Resume& action) { json_["resume"] = NodesToJson(action.nodes); }
   void operator()(const Heal& action) {
-    json_["heal"] = action.links.empty() ? Json("all") : LinksToJson(action.links);
+    const char* const everything = action.is_permanent ? "permanently" : "all";
+    json_["heal"] = action.links.empty() ? Json(everything) : LinksToJson(action.links);
   }
   void operator()(const EndRule& action) { json_["end"] = action.name; }
   void operator()(const scenario::Run& action) { json_["run"] = ShowDuration(action.span); }
@@ -184,7 +185,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   const Scenario usual;
   Json json = Json::object();
   if (!schema.empty()) json["$schema"] = std::string(schema);
-  json["version"] = scenario.version;
+  json["version"] = kScenarioVersion;
   json["title"] = scenario.title;
   if (!scenario.why.empty()) json["why"] = scenario.why;
   json["protocol"] = scenario.protocol;
@@ -207,8 +208,7 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   }
   if (scenario.network_salt != 0) network["salt"] = ToJson(scenario.network_salt);
   if (scenario.ordered.has_value()) network["ordered"] = *scenario.ordered;
-  if (scenario.connection_per_call.has_value())
-    network["connection_per_call"] = *scenario.connection_per_call;
+  if (!scenario.connection_per_call) network["connection_per_call"] = false;
   if (!network.empty()) json["network"] = network;
   if (scenario.manual_timers) json["timers"] = "manual";
   if (scenario.served) json["served"] = true;
@@ -242,6 +242,9 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
                       {"steps", scenario.random->steps}};
     WriteFaultChoice(scenario.random->faults, json["random"]);
   }
+  if (scenario.ends_exactly) json["ends_exactly"] = true;
+  if (scenario.tries_ending) json["tries_ending"] = true;
+  if (!scenario.is_strict) json["strict"] = false;
   if (scenario.stops_midway.has_value()) json["stops_midway"] = *scenario.stops_midway;
   if (scenario.bounds_on_leaders) json["bounds_on_leaders"] = true;
   if (const auto& exam = scenario.exam; exam.has_value()) {

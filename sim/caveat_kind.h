@@ -76,7 +76,7 @@ enum class CaveatKind : std::uint8_t {
   kGuessedSpin,
   kUndecidedLoop,
   kOpenSpin,
-  kOldKernel,
+  kOldKernel,  // only in stored hunts
   kNoStallSites,
   kNoStalls,
   kRealCpuid,

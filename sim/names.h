@@ -73,6 +73,9 @@ struct RunTraits {
   bool has_server_faults = false;
 };
 
+// The version of the simulated kernel. Traces of binaries record it.
+inline constexpr int kKernelVersion = 4;
+
 // The protocol's words from which names are built.
 struct Vocabulary {
   std::span<const std::string_view> messages;  // names of its message types
@@ -91,6 +94,8 @@ struct Vocabulary {
   std::uint8_t actions = 0;
   std::uint8_t drivers = 0;
   RunTraits traits = {};
+  // Of binaries, as JSON: what a setting means if it is missing from an older file.
+  std::string_view former_settings = {};
 
   bool IsDriver(std::size_t timer) const { return timer + drivers >= timers.size(); }
   bool IsCommand(std::size_t timer) const { return timer + drivers + actions >= timers.size(); }

@@ -34,6 +34,12 @@ inline bool HasServerFaults(const Vocabulary& words) {
   return words.traits.has_server_faults;
 }
 
+// On Linux a sync returns while the disk is full. Only binaries get `hung-disk` in hunts, so for
+// other nodes `full-disk` is the fault that blocks syncs.
+inline bool FullDiskBlocksSyncs(const Vocabulary& words) {
+  return !words.is_of_binaries();
+}
+
 // The simulated kernel may lack a call, which leaves a run undecided.
 inline bool MayLackCalls(const Vocabulary& words) {
   return words.traits.may_lack_calls;

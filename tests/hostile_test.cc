@@ -233,7 +233,7 @@ TEST(Scenarios, OfManyFaultsTakeTimeInProportion) {
   const auto seconds = [](int cuts) {
     const std::string file = NewFolder() + "/cuts.json";
     std::ofstream out(file);
-    out << R"({"protocol": "vsr", "steps": [)";
+    out << R"({"version": 2, "protocol": "vsr", "steps": [)";
     for (int i = 0; i < cuts; ++i) out << R"({"cut": "r0->r1"}, {"cut": "r1->r2", "for": "1ms"},)";
     out << R"({"heal": "r0<->r1"}], "expect": "pass"})";
     out.close();

@@ -14,8 +14,10 @@
 #include "stampede/replay/compression.h"
 #include "stampede/replay/recording.h"
 #include "stampede/replay/report/report_of_run.h"
+#include "stampede/replay/run_source.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_diff.h"
+#include "stampede/scenarios/internal/migrate.h"
 #include "stampede/scenarios/scenario.h"
 #include "tests/paths.h"
 
@@ -97,6 +99,34 @@ TEST_P(StoredScenarios, EndAsTheyDidThen) {
 INSTANTIATE_TEST_SUITE_P(Versions, StoredScenarios,
                          testing::Values("scenarios-1", "scenarios-2", "scenarios-3"));
 
+// The keys that the loader adds are all that a version means.
+TEST_P(StoredScenarios, AreTheSameOnceWrittenInTheCurrentVersion) {
+  for (const auto& [name, text] : Samples(GetParam())) {
+    const Vocabulary words = (*Protocols().Find(*ScenarioProtocol(text)))->vocabulary();
+    const scenario::Scenario stored = ParseScenario(text, words).value();
+    const std::string written = WriteScenario(stored, words, "");
+    EXPECT_EQ(ParseJson(written).value()["version"], kScenarioVersion) << name;
+    EXPECT_TRUE(ParseScenario(written, words).value() == stored) << name;
+  }
+}
+
+// Baselines get scenarios in that form.
+TEST(Version2, CanHoldEveryRecordedRun) {
+  const Vocabulary words = Vsr().vocabulary();
+  const auto runs = Vsr().Open({}).value();
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    scenario::Scenario recorded;
+    RunOutputs outputs;
+    outputs.scenario = &recorded;
+    runs->Record(seed, outputs);
+    const std::string text = WriteScenario(recorded, words, "");
+    const std::string older = InVersion2IfPossible(text, words, Vsr().usual_config());
+    EXPECT_THAT(older, HasSubstr(R"("version":2)"));
+    EXPECT_THAT(older, testing::Not(testing::ContainsRegex("ends_exactly|strict|permanently")));
+    EXPECT_EQ(WriteScenario(ParseScenario(older, words).value(), words, ""), text);
+  }
+}
+
 // A trace of an earlier behaviour is not refused, and most of it still applies.
 TEST(StoredTraces, ReplayTolerantlyAndSayHowManyDecisionsApplied) {
   for (const auto& [name, text] : Samples("traces-1")) {
@@ -147,10 +177,13 @@ TEST(StoredTraces, OfEachVersionOpenInReportsAndInTheDebugger) {
   for (const char* folder : {"traces-1", "traces-2", "traces-3"}) {
     const auto [name, text] = Samples(folder).back();
     const ProtocolDriver& protocol = **Protocols().Find(*TraceProtocol(text));
-    const auto recording = RecordTrace(protocol, text);
+    const auto source = internal::SourceOfTrace(protocol, text);
+    const auto recording = internal::RecordSource(*source);
     ASSERT_TRUE(recording.ok()) << name << ": " << recording.status();
     EXPECT_GT(recording->outcome.steps, 50u) << name;
-    EXPECT_TRUE(report::ReportOfTrace(protocol, text).ok()) << name;
+    EXPECT_TRUE(
+        report::ReportOfSource(*internal::SourceOfTrace(protocol, text, ReplayChoices())).ok())
+        << name;
   }
 }
 

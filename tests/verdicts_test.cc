@@ -251,7 +251,7 @@ TEST(Verdicts, StepsWithoutEffectAreListed) {
         R"({"crash": "r1", "in": "Add#1 c0->r1"})"}) {
     EXPECT_THAT(RunText(R"({"protocol": "ledger", "expect": "pass", "steps": [)" + step +
                         R"(, {"invoke": 1, "client": "c0"}, {"run": "5ms"}]})"),
-                Ends(0, "had no effect: line 1, step 1 "));
+                Ends(1, "had no effect: line 1, step 1 "));
   }
 }
 

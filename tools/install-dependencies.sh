@@ -76,7 +76,7 @@ It also needs these libraries, and will look for them once it has the tools:
   Abseil, nlohmann/json, spdlog, CLI11, zlib, Zstandard and libedit
   for \`make test\`: GoogleTest and GoogleMock
   optional: asio for real servers; Boost.Context for unmodified C sources; that, Zydis and elfutils for binaries
-Install them, or use environment.yml, which needs no root: see docs/compatibility.md.
+Install them, or use environment.yml, which needs no root: see docs/installing.md.
 TEXT
   exit 1
 }

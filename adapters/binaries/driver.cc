@@ -48,6 +48,10 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
   vocabulary.summarizes = false;
   vocabulary.only_replicas = static_cast<std::uint16_t>(plan.servers.size());
   vocabulary.programs = plan.programs;
+  vocabulary.former_settings =
+      plan.processors.has_value()
+          ? R"({"keeps_alive_as_linux": false, "varies_threads": false})"
+          : R"({"keeps_alive_as_linux": false, "varies_threads": false, "processors": 1})";
   vocabulary.traits = {.runs_are_slow = true,
                        .steps_are_opaque = true,
                        .has_threads = true,
@@ -106,9 +110,6 @@ void Binaries::Vary(std::uint64_t key, Cluster<Binaries>& cluster, const FixedSe
   if (plan.workload.kind == harness::WorkloadKind::kNone)
     cluster.clients = plan.clients.empty() ? 0 : 1;
   config.programs = plan.programs;
-  config.processors = plan.processors.value_or(kUsualProcessors);
-  config.varies_threads = true;
-  config.kernel = kernel::kLatestVersion;
   config.keeps_alive_as_linux = Chance(SubKey(key, "keep-alive"), kMillion / 2);
   config.renames_fail = Chance(SubKey(key, "renames"), kMillion / 2);
   config.strikes_start = plan.strikes_start && Chance(SubKey(key, "at start"), kMillion / 3);
@@ -150,12 +151,6 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };
   table.checks = NewChecks();
   table.shrink_plan = internal::ShrinkPlanOfBinaries();
-  table.latest_kernel = kernel::kLatestVersion;
-  table.scenario_defaults =
-      JsonLine({{"kernel", kKernelOfScenarios},
-                {"processors", ThePlan().processors.value_or(kUsualProcessors)},
-                {"varies_threads", true},
-                {"keeps_alive_as_linux", true}});
   if (ThePlan().has_start) table.call_from_start = CallFromStart;
   return internal::NewDriver(std::move(table));
 }

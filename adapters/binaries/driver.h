@@ -17,10 +17,6 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
 // The part of that which other protocols of binaries need too.
 absl::Status PrepareToRunPrograms();
 
-// The kernel of a scenario of version 3 that names none. Stored files depend on it, so it
-// rises only to a kernel that corrects wrong outcomes and changes nothing else.
-inline constexpr int kKernelOfScenarios = 4;
-
 // Writes the files of each replica of the current run into FOLDER/HOST/, and what it has printed
 // into FOLDER/HOST.log.
 absl::Status WriteDisks(const std::string& folder);

@@ -80,7 +80,6 @@ hosted::internal::Start StartOf(const Context<Binaries>& context, const Boot<Bin
   start.disk = boot.disk.disk;
   start.file_system = context.config.file_system;
   start.has_sockets = true;
-  start.has_old_disk = context.config.kernel < 2;
   start.socket_clients = context.clients;
   return start;
 }
@@ -91,13 +90,11 @@ kernel::Traits TraitsOf(const Context<Binaries>& context, const NodePlan& plan) 
           ThePlan().date,
           /*checks_modes=*/true,
           context.config.keeps_alive_as_linux,
-          context.config.renames_fail && plan.command.hazards.failing_calls,
-          context.config.kernel};
+          context.config.renames_fail && plan.command.hazards.failing_calls};
 }
 
 // LeakSanitizer stops the threads with ptrace, which the kernel lacks.
-kernel::Launch WithVariables(kernel::Launch launch, const kernel::Traits& traits) {
-  if (traits.version < 2) return launch;
+kernel::Launch WithVariables(kernel::Launch launch) {
   constexpr char kOptions[] = "LSAN_OPTIONS=";
   std::vector<std::string>& all = launch.environment;
   const auto own =
@@ -163,9 +160,8 @@ Node::Node(const Context<Binaries>& context, const Boot<Binaries>& boot)
   host_.transport().SetPace(
       std::clamp<std::int64_t>(ThePlan().timeout.microseconds() / 100'000, 1, 50));
   if (!context.self.is_client()) startup_->disks[context.self.index()] = boot.disk.disk;
-  if (traits_.version < 2) return;
   host_.transport().SplitWrites();
-  if (traits_.version > 2) host_.transport().TellOfStops();
+  host_.transport().TellOfStops();
   if (boot.disk.disk.was_damaged()) startup_->damaged.Add(context.self);
 }
 
@@ -305,7 +301,7 @@ kernel::Launch Node::LaunchOfProgram() {
 
 std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool is_for_drivers) {
   const kernel::Launch launch =
-      is_for_drivers ? kernel::Launch() : WithVariables(LaunchOfProgram(), traits_);
+      is_for_drivers ? kernel::Launch() : WithVariables(LaunchOfProgram());
   const bool is_client = host_.node().is_client() && !is_for_drivers;
   if (is_client || plan_.has_pipes) {
     input_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.writers = 1});
@@ -384,7 +380,7 @@ void Node::Tick() {
 // --- Commands beside the program -----------------------------------------------------------------
 
 Node::Command Node::Spawn(std::optional<kernel::Kernel>& kernel, const kernel::Launch& launch) {
-  Command command = MachineOf(kernel)->Spawn(WithVariables(launch, kernel->system().traits));
+  Command command = MachineOf(kernel)->Spawn(WithVariables(launch));
   kernel->Resume();
   return command;
 }

@@ -57,7 +57,6 @@ class Node {
   // Whether some claim has failed that no step has reported yet.
   bool has_failures() const { return !failures_.empty(); }
   bool has_program() const { return kernel_.has_value(); }
-  int kernel_version() const { return traits_.version; }
   std::uint32_t incarnation() { return host_.env().incarnation(); }
   // A hash of the system calls of its programs, and their number.
   std::uint64_t calls() const;

@@ -146,15 +146,15 @@ struct Binaries {
   struct Config {
     hosted::FileSystemKind file_system = ThePlan().file_system;
     std::string programs;  // ClusterPlan::programs, so that scenarios and traces hold it
-    // As in kernel::Traits. A scenario without them is older than they are; hunts set them.
-    std::uint8_t processors = ThePlan().processors.value_or(1);
-    bool keeps_alive_as_linux = false;
+    // As in kernel::Traits.
+    std::uint8_t processors = ThePlan().processors.value_or(kUsualProcessors);
+    bool keeps_alive_as_linux = true;
     bool renames_fail = false;
-    bool varies_threads = false;  // as in kernel::Machine::Settings
-    std::uint16_t start = 0;      // the shared one that the run goes on from; 0: it makes its own
-    bool strikes_start = false;   // faults begin at once
-    std::string last_driver;      // the one that runs after healing; empty: all
-    std::uint8_t kernel = 1;      // see kernel::Traits::version
+    bool varies_threads = true;  // as in kernel::Machine::Settings
+    std::uint16_t start = 0;     // the shared one that the run goes on from; 0: it makes its own
+    bool strikes_start = false;  // faults begin at once
+    std::string last_driver;     // the one that runs after healing; empty: all
+    std::uint8_t kernel = kKernelVersion;  // so that traces hold it
     OfRun<Startup> startup;
     external::SessionOfRun session;  // of the model
     STAMPEDE_FIELDS(Config, file_system, programs, processors, keeps_alive_as_linux, renames_fail,
@@ -197,7 +197,6 @@ struct Binaries {
   static void Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                    Effects<Binaries>& out);
   static void End(Replica& replica) { replica.node.reset(); }
-  static bool SyncsOnFullDisk(const Config& config) { return config.kernel > 3; }
   static bool KillProcesses(Replica& replica);
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
   static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
@@ -231,11 +230,15 @@ struct Binaries {
         options.clock_offset_max == ThePlan().budget.clocks.offset)
       config.start = start;
   }
+  static absl::Status ValidateKernel(const Config& config) {
+    if (config.kernel == kKernelVersion) return absl::OkStatus();
+    return absl::InvalidArgumentError("kernel: this Stampede has only version " +
+                                      std::to_string(kKernelVersion));
+  }
   static absl::Status Validate(const Cluster<Binaries>& cluster) {
     if (cluster.config.processors < 1 || cluster.config.processors > kMostProcessors)
       return absl::InvalidArgumentError("processors: from 1 to 64");
-    if (cluster.config.kernel < 1 || cluster.config.kernel > kernel::kLatestVersion)
-      return absl::InvalidArgumentError("kernel: this Stampede has versions 1 to 4");
+    if (auto status = ValidateKernel(cluster.config); !status.ok()) return status;
     if (cluster.clients == 0 && !ThePlan().drivers.empty())
       return absl::InvalidArgumentError("drivers run on the first client, so a run needs one");
     if (cluster.replicas == ThePlan().servers.size() && cluster.clients <= kMostClientPrograms)

@@ -15,13 +15,12 @@ namespace stampede::binaries {
 class ReadyCluster {
  public:
   // All that a start follows from.
-  using Key = std::tuple<std::uint16_t, hosted::FileSystemKind, std::uint8_t, bool, std::uint32_t,
-                         bool, std::uint8_t>;
+  using Key =
+      std::tuple<std::uint16_t, hosted::FileSystemKind, std::uint8_t, bool, std::uint32_t, bool>;
   static Key KeyOf(const Binaries::Config& config, std::uint32_t version) {
     return {config.start,      config.file_system,
             config.processors, config.varies_threads,
-            version,           StallLog::OfThisThread().names_random_stalls,
-            config.kernel};
+            version,           StallLog::OfThisThread().names_random_stalls};
   }
 
   ReadyCluster(const Binaries::Config& config, std::uint32_t version)

@@ -56,8 +56,7 @@ class Server final : public Node {
 
   kernel::Launch LaunchOfProgram() override {
     if (needs_init_) return {};
-    if (startup().ready.Contains(host_.node()) && plan_.ready != Readiness() &&
-        kernel_version() > 1) {
+    if (startup().ready.Contains(host_.node()) && plan_.ready != Readiness()) {
       has_printed_ready_ = false;
       probe_ = nullptr;
       if (!has_given_up_ && !startup().damaged.Contains(host_.node()))
@@ -335,14 +334,8 @@ void StepWithoutProcesses(const Context<Binaries>& context, Binaries::Replica& s
         transport.Take(receive->from, message.kKind, message.segment);
     };
     internal::Visit(take, receive->message);
-  } else if (self.node->kernel_version() > 2) {
-    transport.outgoing() = static_cast<Server&>(*self.node).SegmentsOfKill();
   } else {
-    for (const NodeId peer : ReplicaSet::First(context.replicas)) {
-      if (peer != context.self) transport.TellOfKill(peer);
-    }
-    for (std::uint16_t client = 0; client < context.clients; ++client)
-      transport.TellOfKill(NodeId::Client(client));
+    transport.outgoing() = static_cast<Server&>(*self.node).SegmentsOfKill();
   }
   for (auto& segment : transport.outgoing())
     hosted::internal::WithMessageOf(
@@ -374,9 +367,8 @@ std::string OpenPair(const Startup& run, ReplicaSet sound) {
 
 bool Binaries::KillProcesses(Replica& replica) {
   if (replica.node == nullptr) return false;
-  replica.is_killed = replica.node->kernel_version() > 1;
-  if (!replica.is_killed) replica.node->startup().notes.Note(CaveatKind::kOldKernel);
-  return replica.is_killed;
+  replica.is_killed = true;
+  return true;
 }
 
 // A node that is fenced takes its next step only after that, so it does nothing more.

@@ -35,8 +35,6 @@ struct Command {
   Hazards hazards = {};
 };
 
-inline constexpr int kLatestVersion = 4;
-
 // What differs between the machines of binaries. A linked program has the defaults.
 struct Traits {
   std::string host = {};  // for uname; if empty, the node's id
@@ -45,9 +43,6 @@ struct Traits {
   bool checks_modes = false;               // of files and folders
   bool keeps_alive_as_linux = false;       // the first probe of TCP comes after two hours
   bool renames_fail = false;               // while writes are short, or reads fail
-  // A scenario keeps the version that it was recorded with. docs/compatibility.md lists the
-  // changes.
-  int version = 1;
 };
 
 }  // namespace stampede::kernel

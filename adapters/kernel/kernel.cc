@@ -24,7 +24,7 @@ Kernel::Kernel(hosted::internal::Host& host, Service program)
   }
   system_->clocks.uptime = host_.uptime_origin().value_or(system_->clocks.uptime);
   host_.transport().SetAddress(HostOf(host_.node()));
-  if (program_.traits.version > 1 && !host_.was_killed()) EmptySharedMemory(host_.volume());
+  if (!host_.was_killed()) EmptySharedMemory(host_.volume());
   if (host_.volume().journal().empty()) GiveFiles(host_.volume(), program_.command);
   Start();
 }

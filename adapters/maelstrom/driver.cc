@@ -81,7 +81,8 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
                      .traits = {.runs_are_slow = true,
                                 .steps_are_opaque = true,
                                 .has_threads = true,
-                                .may_lack_calls = true}},
+                                .may_lack_calls = true},
+                     .former_settings = R"({"varies_threads": false, "processors": 1})"},
       .marks = kMarks,
       .statuses = {},
       .knobs = {},
@@ -105,10 +106,6 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };
   table.checks = std::make_unique<internal::DriverChecks<Maelstrom, AllChecks>>();
   table.shrink_plan = internal::ShrinkPlanOfBinaries();
-  table.latest_kernel = kernel::kLatestVersion;
-  table.scenario_defaults = JsonLine({{"kernel", binaries::kKernelOfScenarios},
-                                      {"processors", binaries::kUsualProcessors},
-                                      {"varies_threads", true}});
   return internal::NewDriver(std::move(table));
 }
 

@@ -98,7 +98,6 @@ struct Maelstrom {
   static void Step(const Context<Maelstrom>& context, Client& self, const Input<Maelstrom>& input,
                    Effects<Maelstrom>& out);
   static void End(Replica& replica) { replica.node.reset(); }
-  static bool SyncsOnFullDisk(const Config& config) { return config.kernel > 3; }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
   static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
     replica.stalls = {stalls, is_healed};
@@ -121,6 +120,9 @@ struct Maelstrom {
   static bool ReadsOnly(const Operation& operation) { return operation.ReadsOnly(); }
 
   static void Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSettings& fixed);
+  static absl::Status Validate(const Cluster<Maelstrom>& cluster) {
+    return Binaries::ValidateKernel(cluster.config);
+  }
   static void TakeLoad(Cluster<Maelstrom>& cluster) { cluster.config.has_load = true; }
   // Maelstrom makes its final reads so long after the load.
   static constexpr Duration kRestAfterLoad = Seconds(10);

@@ -372,9 +372,6 @@ absl::Status Maelstrom::ValidateOperation(const Cluster<Maelstrom>&, const Opera
 void Maelstrom::Vary(std::uint64_t, Cluster<Maelstrom>& cluster, const FixedSettings& fixed) {
   if (!fixed.replicas) cluster.replicas = TheOptions().node_count;
   cluster.config.programs = ThePlan().programs;
-  cluster.config.processors = binaries::kUsualProcessors;
-  cluster.config.varies_threads = true;
-  cluster.config.kernel = kernel::kLatestVersion;
   cluster.config.has_more_keys = Harness().kind == harness::WorkloadKind::kKv ||
                                  Harness().kind == harness::WorkloadKind::kKafka ||
                                  HasTransactions(Harness().kind);

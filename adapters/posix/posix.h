@@ -181,6 +181,7 @@ struct Posix
   using Base = Hosted<posix::internal::KernelOf<Program>, P>;
   using PosixProgram = Program;
   static constexpr bool kHasWallClock = true;
+  static constexpr std::uint32_t kBehaviour = 1;
 
   using Config = decltype(posix::internal::ChooseConfig<Program>());
   using Client = typename posix::internal::OperationsOf<P, Program>::Client;

@@ -137,9 +137,4 @@ std::uint32_t SplitClients(ModelKind model, const History& history) {
       std::count_if(counts.begin(), counts.end(), [](std::uint32_t count) { return count > 1; }));
 }
 
-bool HasAppends(const History& history) {
-  return std::any_of(history.events.begin(), history.events.end(),
-                     [](const Event& event) { return event.function == Function::kAppend; });
-}
-
 }  // namespace stampede::consistency

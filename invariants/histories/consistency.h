@@ -121,10 +121,6 @@ LevelFinding CheckLevel(Level level, linearizability::ModelKind model,
 std::uint32_t SplitClients(linearizability::ModelKind model,
                            const linearizability::History& history);
 
-// Whether some operation appends. If so, the levels below sequential consistency get the verdict
-// kUnknown unless a stronger level holds.
-bool HasAppends(const linearizability::History& history);
-
 }  // namespace stampede::consistency
 
 #endif  // STAMPEDE_HISTORIES_CONSISTENCY_H_

@@ -13,6 +13,7 @@
 #include "stampede/core/json.h"
 #include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/debug/debugger.h"
+#include "stampede/replay/run_source.h"
 #include "tests/command.h"
 #include "tests/paths.h"
 
@@ -72,7 +73,7 @@ class DebuggedSeed : public testing::TestWithParam<std::uint64_t> {
     return (*run)->fingerprint();
   }
   static Debugger NewDebugger() {
-    auto recorded = RecordSeed(*Runs(), GetParam());
+    auto recorded = internal::RecordSource(*internal::SourceOfSeed(*Runs(), GetParam()));
     return Debugger(VsrProtocol(), std::make_shared<const Recording>(*std::move(recorded)), "it",
                     [](const std::string&, const std::string&) { return absl::OkStatus(); });
   }
@@ -330,7 +331,7 @@ TEST(Debug, SavesShippedScenariosAsTheSameRuns) {
       continue;
     const auto scenario = ParseScenario(TextOf(file.path()), VsrProtocol().vocabulary());
     if (!scenario.ok()) continue;
-    auto recorded = RecordScenario(VsrProtocol(), *scenario);
+    auto recorded = internal::RecordSource(*internal::SourceOfScenario(VsrProtocol(), *scenario));
     ASSERT_TRUE(recorded.ok()) << file.path();
     Debugger debugger(VsrProtocol(), std::make_shared<const Recording>(*std::move(recorded)), "it",
                       [](const std::string&, const std::string&) { return absl::OkStatus(); });
@@ -425,8 +426,8 @@ TEST(Debug, TakesTracesOfSeedsAndScenarios) {
 }
 
 TEST(Debug, CompletesCommandsNodesMessagesAndConditions) {
-  auto recorded =
-      RecordScenario(VsrProtocol(), *ParseScenario(TextOf(kLoss), VsrProtocol().vocabulary()));
+  auto recorded = internal::RecordSource(*internal::SourceOfScenario(
+      VsrProtocol(), *ParseScenario(TextOf(kLoss), VsrProtocol().vocabulary())));
   Debugger debugger(VsrProtocol(), std::make_shared<const Recording>(*std::move(recorded)), "it",
                     [](const std::string&, const std::string&) { return absl::OkStatus(); });
   ASSERT_TRUE(debugger.Execute("until sent Prepare r0->*").ok());

@@ -81,7 +81,7 @@ std::string WhyInapplicable(const scenario::Action& action, const ProtocolDriver
 }
 
 absl::Status CheckFaultsApply(const scenario::Scenario& scenario, const ProtocolDriver& protocol) {
-  if (scenario.version < 3 || scenario.flexible.has_value()) return absl::OkStatus();
+  if (scenario.ends_exactly || scenario.flexible.has_value()) return absl::OkStatus();
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
     const std::string why = WhyInapplicable(scenario.steps[i].action, protocol);
     if (!why.empty())

@@ -16,7 +16,8 @@ std::string WhatIsLacking(FaultNeeds needs, const ProtocolDriver& protocol);
 // Why the action's fault can never have an effect; empty if it can, or if it has no fault.
 std::string WhyInapplicable(const scenario::Action& action, const ProtocolDriver& protocol);
 
-// Refuses such a step in a scenario of version 3, unless that is flexible.
+// Refuses such a step, unless the scenario is flexible or ends exactly. Those come from a run, and
+// there it is only a step without effect.
 absl::Status CheckFaultsApply(const scenario::Scenario& scenario, const ProtocolDriver& protocol);
 
 }  // namespace stampede::internal

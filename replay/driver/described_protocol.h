@@ -57,8 +57,6 @@ class DescribedProtocol : public ProtocolDriver {
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }
   std::string usual_config() const override;
-  std::string scenario_defaults() const override { return table_->scenario_defaults; }
-  int latest_kernel() const override { return table_->latest_kernel; }
   const ShrinkPlan* shrink_plan() const override { return table_->shrink_plan; }
 
   absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const override;

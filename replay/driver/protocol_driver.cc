@@ -136,7 +136,6 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
   if (!options.ok()) return options.status();
   Json config = *ParseJson(protocol.usual_config());  // a trace holds every field
   const auto [field, defect] = SettingOfDefect(config, scenario.defect);
-  if (scenario.version >= 3) config.update(*ParseJson(protocol.scenario_defaults()));
   config.update(*options);
   // The reader refuses a part's settings that are no object.
   Json& owner = field == "defect" ? config : config[field.substr(0, field.find('.'))];

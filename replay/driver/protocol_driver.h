@@ -208,10 +208,6 @@ class ProtocolDriver {
   virtual std::uint32_t behaviour() const { return 0; }
   // The default configuration, as JSON.
   virtual std::string usual_config() const = 0;
-  // The fields whose defaults differ from usual_config() in a scenario of version 3, as JSON.
-  virtual std::string scenario_defaults() const { return "{}"; }
-  // The newest value of its setting `kernel`; 0 if its nodes are not binaries.
-  virtual int latest_kernel() const { return 0; }
   // How its findings are shrunk; null: as those of pure steps.
   virtual const internal::ShrinkPlan* shrink_plan() const { return nullptr; }
 

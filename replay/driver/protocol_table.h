@@ -16,9 +16,10 @@
 
 #include "stampede/core/defect.h"
 #include "stampede/core/internal/value_reader.h"
+#include "stampede/core/settings/setting_text.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/history_source.h"
-#include "stampede/replay/driver/setting_text.h"
+#include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_nodes.h"
 #include "stampede/sim/engine/any_options.h"
@@ -132,8 +133,6 @@ struct ProtocolTable {
   std::unique_ptr<const AnyDriverChecks> checks;  // none disabled, and no run begun
 
   // As in ProtocolDriver.
-  std::string scenario_defaults = "{}";
-  int latest_kernel = 0;
   const ShrinkPlan* shrink_plan = nullptr;
 };
 

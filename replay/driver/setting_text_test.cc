@@ -1,5 +1,5 @@
 // What --set takes, and what a list says of it.
-#include "stampede/replay/driver/setting_text.h"
+#include "stampede/core/settings/setting_text.h"
 
 #include <array>
 #include <cstdint>
@@ -13,6 +13,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/show.h"
+#include "stampede/replay/driver/protocol_driver.h"
 
 namespace stampede {
 namespace {

@@ -182,8 +182,8 @@ constexpr CaveatRow kCaveatRows[] = {
      "A thread was still spinning when its run or its node ended, $0. Nothing ever released it, so "
      "it is an idle worker or an endless loop.", "a thread may spin forever", FromNotes::kWithRun},
     {CaveatKind::kOldKernel, kRealWorld, kNothingFound,
-     "In version 1 of the simulated kernel, peers notice a kill only at the restart. For the "
-     "current behavior, add \"kernel\": 4 to the scenario's \"options\".", "", FromNotes::kListed},
+     "These runs used version 1 of the simulated kernel, in which peers noticed a kill only at the "
+     "restart.", "", FromNotes::kListed},
     {CaveatKind::kNoStallSites, kRealWorld, kNothingFound,
      "Threads stalled only at system calls in the code of $0 itself, because it has neither "
      "symbols nor unwind tables. Do not strip it.", "races were barely tested", FromNotes::kListed},

@@ -353,6 +353,24 @@ class Rechecker {
   Rechecked rechecked_;
 };
 
+// Repeats a passing run that has ended early with the usual ending, if its file asks for that.
+void TryEnding(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+               const ScenarioResult& ran, Rechecked& rechecked) {
+  if ((scenario.is_strict && !scenario.tries_ending) || scenario.stops_midway.has_value() ||
+      scenario.finding.has_value() || !scenario.expect.violation.empty() ||
+      ran.open_at_end.empty() || ran.ran_on || !Disagreement(scenario.expect, ran).empty())
+    return;
+  scenario::Scenario longer = scenario;
+  longer.stops_midway = false;
+  const auto violation = RunAttempt(protocol, longer).value_or(Attempt()).result.run.violation;
+  if (!violation.has_value()) return;
+  const std::string text = "The file ends while " + ran.open_at_end +
+                           ", and if the run goes on, it violates " + violation->invariant +
+                           R"(. "stops_midway": false shows it, and true accepts the ending.)";
+  (scenario.is_strict ? rechecked.note : rechecked.warning) = text;
+  if (scenario.is_strict) rechecked.failing = std::move(longer);
+}
+
 // Adds the reasons why the check that found the failure may not have judged these runs.
 void AddDoubts(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
                SearchChoice::Depth depth, Rechecked& rechecked) {
@@ -493,7 +511,8 @@ std::string DropDeletedDefects(const ProtocolDriver& protocol, scenario::Scenari
 std::string FitToProtocol(const ProtocolDriver& protocol, scenario::Scenario& scenario) {
   std::string note = DropDeletedDefects(protocol, scenario);
   SetAsideUnknownInvariants(protocol, scenario);
-  return note;
+  const std::string& remark = scenario.remark.value;
+  return note + (note.empty() || remark.empty() ? "" : " ") + remark;
 }
 
 std::string UnknownNamesOf(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
@@ -548,8 +567,9 @@ Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scen
   Rechecked rechecked;
   if (scenario.flexible.has_value()) {
     rechecked = Rechecker(protocol, scenario, first, is_old).Run(depth);
-  } else if (HasOtherPrograms(protocol, scenario)) {
-    rechecked = TryOtherSalts(protocol, scenario, first);
+  } else {
+    if (HasOtherPrograms(protocol, scenario)) rechecked = TryOtherSalts(protocol, scenario, first);
+    TryEnding(protocol, scenario, first.result, rechecked);
   }
   if (!first.result.run.violation.has_value() && !rechecked.failing.has_value())
     AddDoubts(protocol, scenario, depth, rechecked);

@@ -76,28 +76,6 @@ absl::StatusOr<ReportedRun> ReportOfSource(const stampede::internal::RunSource& 
   }
 }
 
-absl::StatusOr<ReportedRun> ReportOfSeed(const SeededRuns& runs, std::uint64_t seed,
-                                         std::uint64_t most_steps) {
-  return ReportOfSource(*stampede::internal::SourceOfSeed(runs, seed), most_steps);
-}
-
-ReportedRun ReportOfSeed(const SeededRuns& runs, std::uint64_t seed) {
-  return *ReportOfSeed(runs, seed, kAnySteps);
-}
-
-absl::StatusOr<ReportedRun> ReportOfTrace(const ProtocolDriver& protocol, std::string_view trace,
-                                          std::uint64_t most_steps) {
-  return ReportOfSource(
-      *stampede::internal::SourceOfTrace(protocol, std::string(trace), ReplayChoices()),
-      most_steps);
-}
-
-absl::StatusOr<ReportedRun> ReportOfRecords(const ProtocolDriver& protocol,
-                                            const stampede::internal::ClusterRecords& records,
-                                            std::uint64_t most_steps) {
-  return ReportOfSource(*stampede::internal::SourceOfRecords(protocol, records), most_steps);
-}
-
 absl::StatusOr<ReportedRun> ReportOfScenario(const ProtocolDriver& protocol, std::string_view text,
                                              bool without_defect, std::uint64_t most_steps) {
   auto scenario = ParseScenario(text, protocol.vocabulary());

@@ -35,19 +35,6 @@ absl::StatusOr<ReportedRun> ReportOfSource(const stampede::internal::RunSource& 
                                            std::uint64_t most = kAnySteps,
                                            std::uint64_t known_steps = 0);
 
-ReportedRun ReportOfSeed(const SeededRuns& runs, std::uint64_t seed);
-absl::StatusOr<ReportedRun> ReportOfSeed(const SeededRuns& runs, std::uint64_t seed,
-                                         std::uint64_t most_steps);
-
-// Fails if the text is not a valid trace of this protocol, or if strict replay differs from it.
-absl::StatusOr<ReportedRun> ReportOfTrace(const ProtocolDriver& protocol, std::string_view trace,
-                                          std::uint64_t most_steps = kAnySteps);
-
-// Fails if the run differs from the records.
-absl::StatusOr<ReportedRun> ReportOfRecords(const ProtocolDriver& protocol,
-                                            const stampede::internal::ClusterRecords& records,
-                                            std::uint64_t most_steps = kAnySteps);
-
 // `text` is the content of a scenario file. Fails if the scenario is invalid for the protocol.
 absl::StatusOr<ReportedRun> ReportOfScenario(const ProtocolDriver& protocol, std::string_view text,
                                              bool without_defect = false,

@@ -19,6 +19,7 @@
 #include "stampede/replay/report/report_of_run.h"
 #include "stampede/replay/report/scenario_in_run.h"
 #include "stampede/replay/report/svg_picture.h"
+#include "stampede/replay/run_source.h"
 #include "tests/command.h"
 #include "tests/paths.h"
 
@@ -103,8 +104,11 @@ TEST(Report, StatesAreThoseOfTheRun) {
     const auto runs = (*driver)->Open({});
     for (const std::uint64_t seed : {3u, 4u}) {
       const std::vector<std::string> texts = (*runs)->StepTexts(seed);
-      const std::vector<Json> lines =
-          DataOf(report::WritePage({"", {report::ReportOfSeed(**runs, seed).run}, "null", "null"}));
+      const std::vector<Json> lines = DataOf(
+          report::WritePage({"",
+                             {report::ReportOfSource(*internal::SourceOfSeed(**runs, seed))->run},
+                             "null",
+                             "null"}));
       const Json& run = lines[0]["runs"][0];
       const std::size_t size = run["blocks"]["size"];
       std::map<std::string, Json> states;
@@ -223,7 +227,7 @@ TEST(Report, EveryMessageWasSentInAStepOfItsSender) {
   const auto driver = Shipped().Find("vsr");
   const auto runs = (*driver)->Open({});
   for (const std::uint64_t seed : {7u, 8u, 9u}) {
-    const RecordedRun run = report::ReportOfSeed(**runs, seed).run;
+    const RecordedRun run = report::ReportOfSource(*internal::SourceOfSeed(**runs, seed))->run;
     std::size_t crashes = 0;
     for (const report::Step& step : run.steps) crashes += step.crashed ? 1 : 0;
     EXPECT_GT(crashes, 0u);

@@ -36,7 +36,7 @@ ReplicaSet LostForGood(const scenario::Scenario& scenario);
 
 bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
               const ProtocolDriver& protocol);
-// The signature of a group. `story` is its StorySignature().
+// The signature of a group. `story` is the signature of its SiteOf().
 std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes);
 
 // The scenario with no causes but those in `kept`. A crash stays, but loses less or has no restart.

@@ -587,7 +587,7 @@ class ScheduleReducer {
 
   // The scenario of the schedule that Fails() ran last.
   scenario::Scenario Written(Leaps leaps) const {
-    scenario::Scenario schedule;
+    scenario::Scenario schedule = scenario::EmptyRecording();
     if (!ending_.empty()) {
       schedule.liveness_bound = scenario_.liveness_bound;
       schedule.exam = scenario_.exam;

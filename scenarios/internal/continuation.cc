@@ -10,17 +10,17 @@
 namespace stampede::internal {
 
 scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
-  const auto heals = [&](const scenario::Step& step) { return HealsPermanently(scenario, step); };
   // Steps with triggers stay wherever they stand. A trigger may name a step, so a step that goes
   // leaves one that does nothing.
-  const bool is_cut = std::ranges::any_of(scenario.steps, heals) || scenario.expect.progress;
+  const bool is_cut =
+      std::ranges::any_of(scenario.steps, HealsPermanently) || scenario.expect.progress;
   bool has_healed = false;
   bool waits = false;
   Time last;
   for (scenario::Step& step : scenario.steps) {
     const bool in_order = std::holds_alternative<scenario::InOrder>(step.trigger);
-    has_healed |= in_order && heals(step);
-    if (heals(step) || (in_order && has_healed)) {
+    has_healed |= in_order && HealsPermanently(step);
+    if (HealsPermanently(step) || (in_order && has_healed)) {
       step.action = scenario::Resume{};
       step.with_roles.clear();
     } else if (const auto* at = std::get_if<scenario::AtTime>(&step.trigger)) {
@@ -40,7 +40,7 @@ scenario::Scenario BeforeHealing(scenario::Scenario scenario) {
         {"", "", scenario::InOrder{}, scenario::Run{last + Microseconds(1) - Time()}});
   scenario.expect = {};
   scenario.exam.reset();
-  if (scenario.version >= 3 || scenario.stops_midway.has_value()) scenario.stops_midway = true;
+  scenario.stops_midway = true;
   scenario.finding.reset();
   scenario.passes_without_defect = false;
   return scenario;

@@ -1,134 +1,184 @@
 #include "stampede/scenarios/internal/earlier_wording.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <set>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/violation.h"
 
 namespace stampede::internal {
+namespace {
 
-std::string EarlierWording(const std::string& line) {
-  // {later phrase, earlier phrase}. Of two phrases at one position, the longer one is replaced.
-  return absl::StrReplaceAll(
-      line, {
-                {"never ends: messages and timers keep triggering each other",
-                 "does not come to an end: steps bring about steps for ever"},
-                {"messages and timers keep triggering each other with no delay",
-                 "steps bring about steps at the same moment for ever"},
-                {"no node or link fault is active", "no fault of nodes or links lasts"},
-                {"faults still active: ", "these faults last: "},
-                {" has abandoned an operation once", " has given up 1 times"},
-                {" has abandoned an operation ", " has given up "},
-                {" has not retried yet", " has yet to ask again"},
-                {" is waiting for a response to ", " waits for the answer to "},
-                {"although no fault is being injected", "although no fault strikes"},
-                {": its server has started", ": term 0, serving"},
-                {": its server has not started", ": term 0, not serving"},
-                {"its CanProgress or GroupCanProgress", "its CanProgress"},
-                {", not a group member", ", no member"},
-                {"the leader keeps changing, although no fault is injected",
-                 "no leader stays, though no fault strikes"},
-                {"deposes a leader, although no fault is injected",
-                 "ends the term of a leader, though no fault strikes"},
-                {"no fault has been injected", "no fault has struck"},
-                {"leader-election bounds allow", "bounds on leaders allow"},
-                {" made this final read ", " read that "},
-                {"a running node does not respond to final reads",
-                 "a node that runs answers no final read"},
-                {" without success, ", " in vain, "},
-                {"The fault model says that the system survives this",
-                 "The system's faults say that it survives that"},
-                {"contains an invented value", "holds something invented"},
-                {", and abandoned in step ", ", and given up in step "},
-                {"does not echo the request", "is no echo"},
-                {"the condition became true after healing", "it came true after healing"},
-                {"the condition did not become true within ", "it has not come true within "},
-                {"the run used more memory than ", "the run came to take more memory than "},
-                {" of CPU time", " of processor time"},
-            });
+// Each # of `before` stands for any text, which the next # of `after` repeats. A * is any text. A
+// row with a # or a kind describes a summary.
+struct Rewording {
+  std::string_view before;
+  std::string_view after;
+  std::string_view kind = {};  // only violations of this kind were reworded so
+};
+
+// The oldest come first, because a later row may reword their result again.
+constexpr Rewording kRewordings[] = {
+    {"does not come to an end: steps bring about steps for ever",
+     "never ends: messages and timers keep triggering each other"},
+    {"steps bring about steps at the same moment for ever",
+     "messages and timers keep triggering each other with no delay"},
+    {"no fault of nodes or links lasts", "no node or link fault is active"},
+    {"these faults last: ", "faults still active: "},
+    {" has given up 1 times", " has abandoned an operation once"},
+    {" has given up ", " has abandoned an operation "},
+    {" has yet to ask again", " has not retried yet"},
+    {" waits for the answer to ", " is waiting for a response to "},
+    {"although no fault strikes", "although no fault is being injected"},
+    {": term 0, serving", ": its server has started"},
+    {": term 0, not serving", ": its server has not started"},
+    {"its CanProgress", "its CanProgress or GroupCanProgress"},
+    {", no member", ", not a group member"},
+    {"no leader stays, though no fault strikes",
+     "the leader keeps changing, although no fault is injected"},
+    {"ends the term of a leader, though no fault strikes",
+     "deposes a leader, although no fault is injected"},
+    {"no fault has struck", "no fault has been injected"},
+    {"bounds on leaders allow", "leader-election bounds allow"},
+    {" read that ", " made this final read "},
+    {"a node that runs answers no final read", "a running node does not respond to final reads"},
+    {" in vain, ", " without success, "},
+    {"The system's faults say that it survives that",
+     "The fault model says that the system survives this"},
+    {"holds something invented", "contains an invented value"},
+    {", and given up in step ", ", and abandoned in step "},
+    {"is no echo", "does not echo the request"},
+    {"it came true after healing", "the condition became true after healing"},
+    {"it has not come true within ", "the condition did not become true within "},
+    {"the run came to take more memory than ", "the run used more memory than "},
+    {" of processor time", " of CPU time"},
+
+    {"# got an answer that no order of the operations gives", "#: *", "not-linearizable"},
+    {"# got an answer that breaks the promise ", "# violates the consistency model "},
+    {"# got an answer that no single log gives", "#: *", "inconsistent-log"},
+    {"# got an answer that ", "#: * returned *, which "},
+    {"the transactions break the promise ", "the transactions violate the isolation level "},
+    {"# executed another operation # than it did earlier",
+     "# executed two different operations at log index #"},
+    {"# executed another operation # than ",
+     "# executed a different operation at log index # than "},
+    {"# answers # otherwise than its place in the log does",
+     "# answers # with a result that contradicts the committed log"},
+    {"# got another answer than its place in the log gives",
+     "# got a result that contradicts the committed log"},
+
+    {"the response to # ", "#: * returned *, which "},
+    {"the response to # is not linearizable", "#: *", "not-linearizable"},
+    {"its #, was answered ", ": # returned "},
+    {"the operation # was answered ", ": # returned "},
+    {"the operation \"#\" was answered ", ": # returned "},
+    {"no order gives all of these answers, whatever the other answers were:",
+     "these operations conflict:"},
+    {"no order gives that answer, whatever the other answers were",
+     "no order of the operations gives that result"},
+    {"final reads lack something that was acknowledged", "an acknowledged write was lost"},
+    {"agree only for a while, and then lack something again",
+     "agree for a while, and then lose a write again"},
+    {"# now and # earlier execute different commands at place ",
+     "# executed two different commands at log index "},
+    {" execute different commands at place ", " executed different commands at log index "},
+    {"an operation is still without an answer", "an operation has no response"},
+    {"leads anew", "becomes leader again"},
+    {"nothing will ever happen any more", "no message or timer is pending"},
+    {" of virtual time after all but lasting faults ended", " after healing, with permanent faults",
+     kDeadlineKind},
+    {" of virtual time after everything healed", " after healing", kDeadlineKind},
+};
+
+// Stands for any text in a translation. A quotation is part of one line, so it has none.
+constexpr char kGap = '\n';
+
+// Where a phrase and a text agree, until one of them ends.
+struct Overlap {
+  std::vector<std::string> values;  // of the phrase's #, in order
+  std::size_t letters = 0;          // that are the same in both
+  std::string_view rest;            // of the text
+};
+
+std::optional<Overlap> OverlapOf(std::string_view phrase, std::string_view text) {
+  const std::size_t same = static_cast<std::size_t>(
+      std::ranges::mismatch(phrase.substr(0, phrase.find('#')), text).in2 - text.begin());
+  phrase.remove_prefix(same);
+  text.remove_prefix(same);
+  if (phrase.empty() || text.empty()) return Overlap{{}, same, text};
+  if (phrase.front() != '#') return std::nullopt;
+  for (std::size_t length = 1;; ++length) {  // it ends with the text at the latest
+    auto overlap = OverlapOf(phrase.substr(1), text.substr(length));
+    if (!overlap.has_value()) continue;
+    const std::string value(text.substr(0, length));
+    overlap->values.insert(overlap->values.begin(), length == text.size() ? value + kGap : value);
+    overlap->letters += same;
+    return overlap;
+  }
 }
 
-Violation BeforeValuesInSummaries(Violation violation) {
-  constexpr absl::string_view kReturned = " returned ";
-  const std::string now = violation.summary;
-  const std::size_t colon = now.find(": ");
-  const std::size_t returned = now.find(kReturned.data());
-  const bool is_response = now.starts_with('c') && colon < returned && returned != now.npos;
-  const auto reword = [&](const std::string& line) {
-    return absl::StrReplaceAll(
-        line,
-        {{kReturned, is_response ? " was answered " : kReturned},
-         {"these operations conflict:",
-          "no order gives all of these answers, whatever the other answers were:"},
-         {"no order of the operations gives that result",
-          "no order gives that answer, whatever the other answers were"},
-         {"an acknowledged write was lost", "final reads lack something that was acknowledged"},
-         {"agree for a while, and then lose a write again",
-          "agree only for a while, and then lack something again"},
-         {" executed two different commands at log index ",
-          " now and " + now.substr(0, now.find(' ')) +
-              " earlier execute different commands at place "},
-         {" executed different commands at log index ", " execute different commands at place "},
-         {"an operation has no response", "an operation is still without an answer"},
-         {"becomes leader again", "leads anew"},
-         {"no message or timer is pending", "nothing will ever happen any more"}});
-  };
-  for (std::string& line : violation.details) line = reword(line);
-  violation.summary = reword(now);
-  if (violation.kind.starts_with(kDeadlineKind)) {
-    absl::StrReplaceAll({{" after healing, with permanent faults",
-                          " of virtual time after all but lasting faults ended"},
-                         {" after healing", " of virtual time after everything healed"}},
-                        &violation.summary);
+// The text with the new phrase, if the old one from `in_phrase` on agrees with it at `in_text`.
+std::optional<std::string> Reworded(const std::string& text, std::size_t in_text,
+                                    const Rewording& rule, std::size_t in_phrase) {
+  auto overlap = OverlapOf(rule.before.substr(in_phrase), std::string_view(text).substr(in_text));
+  if (!overlap.has_value()) return std::nullopt;
+  // Most phrases share a letter or two with an end of any text.
+  const bool has_more = in_text == 0 && (overlap->rest.empty() || !overlap->values.empty());
+  if (overlap->letters < (has_more ? 1U : 3U)) return std::nullopt;
+  if (rule.before[in_phrase] == '#') overlap->values.front().insert(0, 1, kGap);
+  // The text has nothing for a # that lies before it or after it. A phrase that has lost a # said
+  // one value twice, so either serves.
+  const auto count = [](std::string_view phrase) { return std::ranges::count(phrase, '#'); };
+  std::ptrdiff_t value = std::min<std::ptrdiff_t>(
+      0, count(rule.before) - count(rule.after) - count(rule.before.substr(0, in_phrase)));
+  std::string result = text.substr(0, in_text);
+  for (const char letter : rule.after) {
+    const bool is_known = letter == '#' && value >= 0 && value < std::ssize(overlap->values);
+    if (is_known) {
+      result += overlap->values[static_cast<std::size_t>(value)];
+    } else {
+      result += letter == '#' || letter == '*' ? kGap : letter;
+    }
+    if (letter == '#') ++value;
   }
-  if (!is_response) return violation;
-  const std::string operation = now.substr(colon + 2, returned - colon - 2);
-  const std::string answer = reword(now.substr(returned));
-  for (const std::string& form : {"its " + operation + ",", "the operation " + operation,
-                                  "the operation \"" + operation + "\""})
-    violation.details.push_back(form + answer);
-  const std::size_t which = now.rfind(", which ");
-  violation.summary = "the response to " + now.substr(0, colon) +
-                      (violation.kind == "not-linearizable" || which == now.npos
-                           ? " is not linearizable"
-                           : now.substr(which + sizeof(", which") - 1));
-  return violation;
+  return result.append(overlap->rest);
 }
 
-std::string SummaryBeforeKinds(const Violation& violation) {
-  // Each # is the summary's next word with a digit, and $ is its last word.
-  constexpr std::pair<std::string_view, std::string_view> kByKind[] = {
-      {"not-linearizable", "# got an answer that no order of the operations gives"},
-      {"inconsistent-response", "# got an answer that breaks the promise $"},
-      {"inconsistent-log", "# got an answer that no single log gives"},
-      {"invented-value", "# got an answer that contains an invented value"},
-      {"repeated-id", "# got an answer that repeats an id"},
-      {"stale-write", "# got an answer that accepts a stale write"},
-      {"two-holders", "# got an answer that makes two clients hold the lock"},
-      {"wrong-echo", "# got an answer that does not echo the request"},
-      {"wrong-type", "# got an answer that does not fit its operation"},
-      {"isolation-anomaly", "the transactions break the promise $"},
-      {"replaced-operation", "# executed another operation # than it did earlier"},
-      {"different-operation", "# executed another operation # than #"},
-      {"wrong-result", "# answers # otherwise than its place in the log does"},
-      {"wrong-result", "# got another answer than its place in the log gives"}};
-  const std::vector<std::string> words = absl::StrSplit(violation.summary, ' ');
-  std::vector<std::string> data = words;
-  std::erase_if(data, [](const std::string& word) {
-    return word.find_first_of("0123456789") == std::string::npos;
-  });
-  for (const auto& [kind, form] : kByKind) {
-    if (kind != violation.kind || std::ranges::count(form, '#') != std::ssize(data)) continue;
-    std::string summary;
-    auto next = data.begin();
-    for (const char letter : form)
-      summary += letter == '#' ? *next++ : letter == '$' ? words.back() : std::string(1, letter);
-    return summary;
+}  // namespace
+
+std::vector<scenario::Quotation> InCurrentWording(const std::string& says) {
+  // No message had that many reworded phrases, or that many characters.
+  constexpr std::size_t kMaxTranslations = 1000;
+  constexpr std::size_t kMaxLength = 1000;
+  if (says.empty() || says.size() > kMaxLength || says.find(kGap) != std::string::npos) return {};
+  using Translation = std::tuple<std::string_view, std::string, bool>;  // as in a Quotation
+  std::set<Translation> translations = {{"", says, false}};
+  for (const Rewording& rule : kRewordings) {
+    const bool is_of_summary = !rule.kind.empty() || rule.before.find('#') != std::string::npos;
+    for (const Translation& old : std::set<Translation>(translations)) {
+      if (std::get<2>(old)) continue;  // such a row gives today's words at once
+      const std::string& text = std::get<1>(old);
+      const auto add = [&](std::size_t in_text, std::size_t in_phrase) {
+        auto reworded = Reworded(text, in_text, rule, in_phrase);
+        if (reworded.has_value() && translations.size() < kMaxTranslations)
+          translations.emplace(rule.kind, *std::move(reworded), is_of_summary);
+      };
+      for (std::size_t i = 0; i < rule.before.size(); ++i) add(0, i);
+      for (std::size_t i = 1; i < text.size() && rule.before.front() != '#'; ++i) add(i, 0);
+    }
   }
-  return "";
+  std::vector<scenario::Quotation> quotations;
+  quotations.reserve(translations.size());
+  for (const auto& [kind, text, is_of_summary] : translations)
+    quotations.push_back({std::string(kind), absl::StrSplit(text, kGap), is_of_summary});
+  return quotations;
 }
 
 }  // namespace stampede::internal

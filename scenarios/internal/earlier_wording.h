@@ -1,24 +1,18 @@
-// Stored files may quote a violation's text, as in the `says` of a scenario. The tables here are
-// frozen: they describe earlier releases. Newer files name a violation's kind.
+// A stored scenario may quote, in `says`, a message that has since been reworded. The reader
+// translates it, so no other code knows the earlier wording.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_EARLIER_WORDING_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_EARLIER_WORDING_H_
 
 #include <string>
+#include <vector>
 
-#include "stampede/core/violation.h"
+#include "stampede/scenarios/scenario.h"
 
 namespace stampede::internal {
 
-// Returns a violation's summary, or one of its details, as earlier versions worded it. A line that
-// was never reworded, or that already has the earlier wording, is returned unchanged.
-std::string EarlierWording(const std::string& line);
-
-// The violation as commit edfee920 worded it. The functions above and below continue from there.
-// Its details may have further lines, where the earlier text cannot be told from the new one.
-Violation BeforeValuesInSummaries(Violation violation);
-
-// The summary that commit 447b0c78 gave to this violation; "" if it is the same.
-std::string SummaryBeforeKinds(const Violation& violation);
+// What a message that once contained `says` may contain today. `says` may begin or end inside a
+// reworded phrase. It may also quote a user's own message, so it must still be tried as it is.
+std::vector<scenario::Quotation> InCurrentWording(const std::string& says);
 
 }  // namespace stampede::internal
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/time_text.h"
 #include "stampede/core/keyed_random.h"
@@ -235,6 +236,91 @@ void MigrateCommand(Json& command) {
   RenameKey(command, "trouble", "faults");
 }
 
+// Keys of version 1 are accepted in any version: they have no other meaning.
+void MigrateKeysOfVersion1(Json& scenario) {
+  // A user's protocol may use an old invariant name or text today, so these are converted only in
+  // version 1 files and in files without a version for vsr or abd, which no longer use them.
+  const Json version = scenario.value("version", Json());
+  const Json protocol = scenario.value("protocol", Json());
+  const bool was_known =
+      version == 1 || (version.is_null() && (protocol == "vsr" || protocol == "abd"));
+  MigrateDisabled(scenario);
+  if (was_known && scenario.contains("expect") && scenario["expect"].is_object() &&
+      scenario["expect"].contains("violation")) {
+    RenameInvariants(scenario["expect"]["violation"]);
+  }
+  if (!scenario.contains("steps") || !scenario["steps"].is_array()) return;
+  Json steps = Json::array();
+  for (Json& step : scenario["steps"]) {
+    auto second = MigrateStep(step, was_known);
+    steps.push_back(std::move(step));
+    if (second.has_value()) steps.push_back(*std::move(second));
+  }
+  scenario["steps"] = std::move(steps);
+}
+
+// Adds the keys that `object` lacks. The reader reports a value that is no object.
+void AddDefaults(Json& object, const Json& defaults) {
+  if (!object.is_object()) return;
+  for (const auto& [key, value] : defaults.items()) object.emplace(key, Json(value));
+}
+void AddDefaults(Json& scenario, const char* key, const Json& defaults) {
+  AddDefaults(*scenario.emplace(key, Json::object()).first, defaults);
+}
+
+void MakeHealingPermanent(Json& owner) {
+  if (!owner.contains("steps") || !owner["steps"].is_array()) return;
+  for (Json& step : owner["steps"]) {
+    if (step.contains("heal") && step["heal"] == "all") step["heal"] = "permanently";
+    MakeHealingPermanent(step);
+  }
+}
+
+bool ExpectsViolation(const Json& scenario) {
+  const Json expect = scenario.value("expect", Json());
+  return expect.contains("violation") || expect.contains("no_progress_within");
+}
+
+Json FormerSettings(const Vocabulary& vocabulary) {
+  Json settings = ParseJson(vocabulary.former_settings).value_or(Json::object());
+  settings["kernel"] = 1;
+  return settings;
+}
+
+// A file without a version has these rules too, but it may be new, so it stays strict.
+void AddRulesOfVersion2(Json& scenario, const Vocabulary& vocabulary) {
+  scenario.emplace("ends_exactly", true);
+  if (scenario.contains("version")) scenario.emplace("strict", false);
+  if (scenario.value("strict", Json(true)) == true) scenario.emplace("tries_ending", true);
+  MakeHealingPermanent(scenario);
+  if (HasObjectStore(vocabulary.roles))
+    AddDefaults(scenario, "network", {{"connection_per_call", false}});
+  if (vocabulary.only_replicas > 0 && vocabulary.roles.empty())
+    AddDefaults(scenario, "cluster", {{"replicas", 3}});
+  if (vocabulary.is_of_binaries()) AddDefaults(scenario, "options", FormerSettings(vocabulary));
+}
+
+// Findings once left their post-recovery check to `expect`.
+bool HasLostItsExam(const Json& scenario) {
+  const bool is_generated = JsonLine(scenario.value("why", Json())).starts_with("\"Shrunk from ") ||
+                            (scenario.value("title", Json("")) == Json("") &&
+                             scenario.value("options", Json()).contains("programs"));
+  const Json steps = scenario.value("steps", Json());
+  return is_generated && !ExpectsViolation(scenario) && !scenario.contains("finding") &&
+         !scenario.contains("exam") && steps.is_array() && !steps.empty() &&
+         steps.back().contains("settle");
+}
+
+// Returns the older kernel that the settings named, or else 0.
+int RemoveOlderKernel(Json& settings) {
+  for (int kernel = 1; kernel < kKernelVersion; ++kernel) {
+    if (!settings.contains("kernel") || settings["kernel"] != kernel) continue;
+    settings.erase("kernel");
+    return kernel;
+  }
+  return 0;
+}
+
 }  // namespace
 
 absl::Status CheckVersion(const Json& version, int latest, const std::string& where,
@@ -251,28 +337,55 @@ absl::Status CheckVersion(const Json& version, int latest, const std::string& wh
                                     std::to_string(latest));
 }
 
-void MigrateScenario(Json& scenario) {
-  if (!scenario.is_object()) return;
-  // A user's protocol may use an old invariant name or text today, so these are converted only in
-  // version 1 files and in files without a version for vsr or abd, which no longer use them.
-  const Json version = scenario.value("version", Json());
-  const Json protocol = scenario.value("protocol", Json());
-  const bool was_known =
-      version == 1 || (version.is_null() && (protocol == "vsr" || protocol == "abd"));
-  if (version == 1) scenario["version"] = 2;
-  MigrateDisabled(scenario);
-  if (was_known && scenario.contains("expect") && scenario["expect"].is_object() &&
-      scenario["expect"].contains("violation")) {
-    RenameInvariants(scenario["expect"]["violation"]);
+std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary) {
+  if (!scenario.is_object()) return "";
+  MigrateKeysOfVersion1(scenario);
+  int version = 2;
+  FromJson(scenario.value("version", Json(version)), version).IgnoreError();
+  std::string remark;
+  if (version < 3) AddRulesOfVersion2(scenario, vocabulary);
+  if (vocabulary.is_of_binaries() && scenario.contains("options")) {
+    if (const int kernel = RemoveOlderKernel(scenario["options"]); kernel != 0) {
+      remark = absl::StrCat("The file is for kernel ", kernel, ", but it ran on kernel ",
+                            kKernelVersion, R"(. If it still tests what it should, set "kernel": )",
+                            kKernelVersion, R"( in its "options".)");
+    }
   }
-  if (!scenario.contains("steps") || !scenario["steps"].is_array()) return;
-  Json steps = Json::array();
+  if (version < 3 && HasLostItsExam(scenario)) {
+    absl::StrAppend(
+        &remark, remark.empty() ? "" : " ",
+        "This finding of an earlier version lost its post-recovery check when it was changed to "
+        R"(expect "pass", so it may pass with its bug. Add "exam": true.)");
+  }
+  return remark;
+}
+
+std::string InVersion2IfPossible(std::string text, const Vocabulary& vocabulary,
+                                 const std::string& usual_config) {
+  Json scenario = ParseJson(text).value_or(Json());
+  if (!scenario.contains("steps") || scenario["ends_exactly"] != true) return text;
   for (Json& step : scenario["steps"]) {
-    auto second = MigrateStep(step, was_known);
-    steps.push_back(std::move(step));
-    if (second.has_value()) steps.push_back(*std::move(second));
+    if (!step.contains("heal")) continue;
+    if (step["heal"] == "all") return text;
+    if (step["heal"] == "permanently") step["heal"] = "all";
   }
-  scenario["steps"] = std::move(steps);
+  scenario["version"] = 2;
+  for (const char* key : {"ends_exactly", "tries_ending", "strict"}) scenario.erase(key);
+  if (HasObjectStore(vocabulary.roles))
+    AddDefaults(scenario, "network", {{"connection_per_call", true}});
+  if (vocabulary.is_of_binaries()) {
+    const Json usual = ParseJson(usual_config).value_or(Json::object());
+    Json settings = FormerSettings(vocabulary);
+    for (auto& [key, value] : settings.items()) value = usual.value(key, value);
+    AddDefaults(scenario, "options", settings);
+  }
+  return JsonLine(scenario);
+}
+
+bool MigrateSettingsOfTrace(Json& settings, const Vocabulary& vocabulary) {
+  if (!vocabulary.is_of_binaries()) return false;
+  AddDefaults(settings, FormerSettings(vocabulary));
+  return RemoveOlderKernel(settings) != 0;
 }
 
 void MigrateTraceLine(Json& line) {

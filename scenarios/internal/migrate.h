@@ -1,5 +1,5 @@
-// Converts the JSON of version 1 scenarios and traces to version 2. Readers migrate first, so no
-// other code needs to know version 1.
+// Converts the JSON of older scenarios and traces. What a version implies becomes explicit keys, so
+// no other code sees a version. docs/compatibility.md has the rules.
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_MIGRATE_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_MIGRATE_H_
 
@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "stampede/core/json.h"
+#include "stampede/sim/names.h"
 
 namespace stampede {
 
@@ -16,8 +17,18 @@ namespace stampede {
 absl::Status CheckVersion(const Json& version, int latest, const std::string& where,
                           const std::string& what);
 
-// Migrates a scenario. Keys of version 1 are accepted in any version: they have no other meaning.
-void MigrateScenario(Json& scenario);
+// Returns sentences for the user if the file may no longer test what it did, and otherwise "".
+std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary);
+
+// The same run in version 2, if the file ends exactly and needs nothing else of version 3, and
+// otherwise the text itself. Every build that can be a baseline reads that version. `usual_config`
+// is the protocol's.
+std::string InVersion2IfPossible(std::string text, const Vocabulary& vocabulary,
+                                 const std::string& usual_config);
+
+// Gives the settings of a stored run of binaries the defaults of their time, and moves them to the
+// current kernel. Returns whether they had an older kernel.
+bool MigrateSettingsOfTrace(Json& settings, const Vocabulary& vocabulary);
 
 // Migrates one line of a version 1 trace, including the header line.
 void MigrateTraceLine(Json& line);

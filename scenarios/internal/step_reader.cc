@@ -389,10 +389,12 @@ class StepReader {
   void ReadHeal() {
     Heal heal;
     const Json* json = fields_.Find("heal");
-    if (*json != "all") {
+    heal.is_permanent = *json == "permanently";
+    if (*json != "all" && !heal.is_permanent) {
       fields_.GetAll("heal", heal.links, ParseLinkPattern);
       if (heal.links.empty()) {
-        fields_.ReportError(JsonMisfit(fields_.At("heal"), "\"all\" or links", *json));
+        fields_.ReportError(
+            JsonMisfit(fields_.At("heal"), R"("all", "permanently" or links)", *json));
       }
     }
     step_.action = std::move(heal);

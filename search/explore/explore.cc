@@ -45,7 +45,7 @@ absl::StatusOr<scenario::Scenario> WorldOf(const ProtocolDriver& protocol,
   const auto runs = protocol.Open(choices);
   if (!runs.ok()) return runs.status();
   const RunSpec any = (*runs)->SpecOf(1);
-  scenario::Scenario world;
+  scenario::Scenario world = scenario::EmptyRecording();
   world.protocol = std::string(protocol.name());
   world.replicas = options.replicas;
   world.clients = any.clients;

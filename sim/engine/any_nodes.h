@@ -66,8 +66,6 @@ class AnyNodes {
   virtual void Invoke(OperationNumber number) = 0;
   // Gives the replica the faults of its files, wall clock, threads and objects, before a step.
   virtual void SetFileFaults(std::size_t slot, const FaultState& all, bool healed) = 0;
-  // Whether a sync completes while the disk is full, as on Linux. Otherwise it waits.
-  virtual bool SyncsOnFullDisk() const { return false; }
   // The replica was killed. Returns whether its machine stays up. Until its restart it then takes
   // steps although it is down: one for its first timer, and one for each message.
   virtual bool KillProcesses(std::size_t /*slot*/) { return false; }

@@ -12,6 +12,7 @@
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/crash_rules.h"
 #include "stampede/sim/names.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -455,7 +456,8 @@ void AnyWorld::TakeInvocation(Node& client) {
 
 bool AnyWorld::IsSyncBlocked(const Node& node) const {
   const NodeFaults& faults = faults_.node(node.slot);
-  return faults.paused || faults.disk_hung || (faults.disk_full && !nodes().SyncsOnFullDisk());
+  return faults.paused || faults.disk_hung ||
+         (faults.disk_full && FullDiskBlocksSyncs(nodes().facts().vocabulary));
 }
 
 // Makes the writes durable, emits waiting effects up to the next sync, and gives the node Synced.
@@ -468,7 +470,8 @@ bool AnyWorld::EndSync(const Scheduled& event) {
   // Even if the sync returns: stored scenarios rely on it as the effect of their `full-disk` step.
   if (faults.disk_full) ReportHit({FaultHit::kFullDisk, node.id});
   if (IsSyncBlocked(node)) {
-    if (faults.disk_full && !nodes().SyncsOnFullDisk()) NoteSymptom(FaultHit::kNoSpace);
+    if (faults.disk_full && FullDiskBlocksSyncs(nodes().facts().vocabulary))
+      NoteSymptom(FaultHit::kNoSpace);
     for (const auto& [kind, is_on] : {std::pair(FaultHit::kHungDisk, faults.disk_hung),
                                       std::pair(FaultHit::kPause, faults.paused)}) {
       if (!is_on) continue;

@@ -20,7 +20,7 @@ namespace stampede {
 // The faults of one node at one virtual time.
 struct NodeFaults {
   bool paused = false;                 // the node takes no steps; its events wait
-  bool disk_full = false;              // files cannot grow, and see AnyNodes::SyncsOnFullDisk
+  bool disk_full = false;              // files cannot grow, and see FullDiskBlocksSyncs()
   Duration slow;                       // added to the latency of all messages to and from it
   Duration disk_slow;                  // added to the latency of new syncs
   std::int64_t clock_rate = kMillion;  // per million

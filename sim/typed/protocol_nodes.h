@@ -182,11 +182,6 @@ class ProtocolNodes final : public AnyNodes {
       replicas_[slot].clock_set_back = faults.clock_set_back;
     }
   }
-  bool SyncsOnFullDisk() const override {
-    if constexpr (requires { P::SyncsOnFullDisk(options_.cluster.config); })
-      return P::SyncsOnFullDisk(options_.cluster.config);
-    return false;
-  }
   bool KillProcesses([[maybe_unused]] std::size_t slot) override {
     if constexpr (requires { P::KillProcesses(replicas_[slot]); })
       return P::KillProcesses(replicas_[slot]);

@@ -90,5 +90,5 @@ endif()
 if(missing)
   list(JOIN missing "\n  " missing)
   message(FATAL_ERROR "Stampede needs these libraries (Debian's package names are in parentheses):\n  ${missing}\n"
-                      "Install them, or use environment.yml, which needs no root: see docs/compatibility.md.")
+                      "Install them, or use environment.yml, which needs no root: see docs/installing.md.")
 endif()

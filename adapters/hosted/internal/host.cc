@@ -7,7 +7,6 @@ namespace stampede::hosted::internal {
 
 Host::Host(const Start& start)
     : kind_(start.file_system),
-      has_old_disk_(start.has_old_disk),
       node_(start.is_client ? NodeId::Client(start.self) : NodeId::Replica(start.self)),
       socket_clients_(start.socket_clients),
       written_(start.disk) {

@@ -60,7 +60,6 @@ struct Start {
   FileSystemKind file_system = FileSystemKind::kPosix;
   bool has_sockets = false;
   std::uint16_t socket_clients = 0;  // how many clients have sockets too
-  bool has_old_disk = false;         // as in version 1 of the kernel of binaries
 };
 
 // The Env and the heap of one incarnation of a node. It does not own the node object.
@@ -80,7 +79,6 @@ class Host {
   bool was_killed() const { return written_.was_killed(); }
   std::optional<Duration>& uptime_origin() { return written_.uptime_origin; }
   FileSystemKind file_system() const { return kind_; }
-  bool has_old_disk() const { return has_old_disk_; }
   Volume& volume() { return env_.volume_; }
   Transport& transport() { return env_.transport_; }
   // The kind of the transport's timer. It follows the node's timers and the client's.
@@ -116,7 +114,6 @@ class Host {
   Heap heap_;
   Env env_;
   FileSystemKind kind_;
-  bool has_old_disk_;
   NodeId node_;
   std::uint16_t socket_clients_;
   bool has_begun_ = false;

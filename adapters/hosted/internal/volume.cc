@@ -70,8 +70,7 @@ std::size_t Volume::SizeOfWrite(std::uint64_t inode, std::uint64_t offset, std::
     return taken;
   };
   const Host& host = *env_.host_;
-  if (host.has_old_disk() || (host.file_system() == FileSystemKind::kPosix && !is_direct))
-    return shorten(size - size / 2);
+  if (host.file_system() == FileSystemKind::kPosix && !is_direct) return shorten(size - size / 2);
   constexpr std::uint64_t kBlock = Content::kBlockSize;
   const std::uint64_t first = std::max(offset + kBlock, offset + size / 2) / kBlock * kBlock;
   for (std::uint64_t at = first; at < offset + size && !is_direct; at += kBlock) {

@@ -39,10 +39,8 @@ Result NewSocket(Process& process, int family, int type, int protocol,
                  std::shared_ptr<Socket>& made) {
   const int flags = O_RDWR | (type & SOCK_NONBLOCK);
   type &= ~kSocketFlags;
-  const bool is_ipv6 = family == AF_INET6 && process.system().traits.version > 2;
+  const bool is_ipv6 = family == AF_INET6;
   if (is_ipv6) family = AF_INET;
-  if (family == AF_INET6 && process.is_alone())
-    process.env().Log("a socket of IPv6 is refused: the simulated network has only IPv4");
   if (family == AF_UNIX) {
     if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET)
       return -ESOCKTNOSUPPORT;

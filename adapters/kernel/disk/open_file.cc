@@ -168,7 +168,7 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   std::size_t room = bytes.size();
   if (const auto& content = volume.image().contents.at(inode_);
       volume.faults().full && !content.HasRoom(begin, begin + room)) {
-    if (process_.system().traits.version <= 2 || (flags & O_DIRECT) != 0) {
+    if ((flags & O_DIRECT) != 0) {
       room = 0;
     } else if (process_.system().host.file_system() == hosted::FileSystemKind::kExt4) {
       room = EndOfBlocks(content, begin, begin + room) - begin;
@@ -193,9 +193,7 @@ Result OpenFile::Put(std::int64_t offset, std::string_view bytes, bool advances)
   process_.AfterChangeOf(inode_, offset, bytes);
   // Another thread may write through this descriptor while the sync is under way.
   if (advances) offset_ = offset + std::ssize(bytes);
-  const Result synced = (flags & O_DSYNC) == 0                  ? 0
-                        : process_.system().host.has_old_disk() ? Sync()
-                                                                : SyncRange(begin, begin + taken);
+  const Result synced = (flags & O_DSYNC) == 0 ? 0 : SyncRange(begin, begin + taken);
   if (synced != 0 && advances && offset_ == offset + std::ssize(bytes)) offset_ = offset;
   return synced != 0 ? synced : std::ssize(bytes);
 }

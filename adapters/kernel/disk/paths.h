@@ -38,7 +38,7 @@ Place Resolve(Process& process, int folder, const char* path, bool follows = tru
 Result StatOf(Process& process, const Place& place, struct stat& status);
 // Whether the user lacks one of these rights, such as S_IWUSR, to the inode. All belong to him.
 bool IsForbidden(Process& process, std::uint64_t inode, mode_t rights);
-// The file systems that share a node's volume. Before version 2 of the kernel there is one.
+// The file systems that share a node's volume.
 enum class Partition : std::uint8_t { kRoot = 1, kData = 5, kSharedMemory = 6 };  // as st_dev
 Partition PartitionOf(Process& process, std::uint64_t inode);
 // Removes all that is in /dev/shm, as a power failure does.

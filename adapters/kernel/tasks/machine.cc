@@ -80,8 +80,7 @@ Machine::Machine(System& system, Settings settings, const Launch& launch)
       shared_mappings_(*this),
       stalls_({Mix(node().code(), env().incarnation()), settings_.slack, settings_.timeout,
                settings_.on_stall, settings_.names_random_stalls,
-               [this](const std::string& path) { Note(CaveatKind::kNoStallSites, path); },
-               /*may_repeat=*/system.traits.version > 2}) {
+               [this](const std::string& path) { Note(CaveatKind::kNoStallSites, path); }}) {
   mounts.insert(mounts.begin(), {&proc_files_, &settings_.files});
   if (settings_.also_mounted != nullptr) mounts.push_back(settings_.also_mounted);
   latest_id_ = 100 + 1'000 * (node().index() + (node().is_client() ? 64 : 0));
@@ -289,7 +288,7 @@ bool Machine::WaitUntil(absl::FunctionRef<bool()> holds, std::optional<LocalTime
       ++changes_;
     const std::uint64_t stops = system().stops;
     Sleep(deadline);
-    if (system().stops != stops && system().traits.version > 2 && system().hazards.interrupts &&
+    if (system().stops != stops && system().hazards.interrupts &&
         IsInterruptedByStop(*thread_, deadline.has_value())) {
       thread_->was_interrupted = true;
       thread_->deadline = env().Now();  // so the call is not restarted
@@ -553,7 +552,7 @@ void Machine::EndTask(Task& ended, int status) {
   const auto is_hung = [this](const auto& one) {
     return !one->has_ended && one->syncs && env().Now() - one->sync_began >= Seconds(1);
   };
-  if (system().traits.version > 1 && WIFEXITED(status) && status != 0 && ended.group >= id &&
+  if (WIFEXITED(status) && status != 0 && ended.group >= id &&
       std::ranges::any_of(threads_, is_hung))
     allowed_exits.NoteFailedCall();
   if (ended.id == id) WeighDoubt();

@@ -155,7 +155,7 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
   nodes["/proc/net/tcp"].text = [&machine] { return TableOfSockets(machine, SOCK_STREAM); };
   nodes["/proc/net/udp"].text = [&machine] { return TableOfSockets(machine, SOCK_DGRAM); };
   // It lists no address. Without any line, Java would refuse to listen on [::].
-  if (machine.system().traits.version > 2) add("/proc/net/if_inet6", "\n");
+  add("/proc/net/if_inet6", "\n");
 
   for (const auto& task : machine.tasks()) {
     const std::string folder = absl::StrCat("/proc/", task->id);
@@ -192,14 +192,12 @@ std::map<std::string, ProcFiles::Node> ProcFiles::NodesAround(const std::string&
               task->program.name, state, task->id, id, task->parent, threads, allowed,
               ListOf(allowed)));
     }
-    std::string mounts = "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw 0 0\n";
-    std::string details =
-        "1 0 0:1 / / rw,noatime - ext4 /dev/root rw\n2 1 0:3 / /proc rw - proc proc rw\n";
-    if (machine_.system().traits.version > 1) {
-      mounts += "/dev/data /data ext4 rw,noatime 0 0\nshm /dev/shm tmpfs rw 0 0\n";
-      details +=
-          "3 1 0:5 / /data rw,noatime - ext4 /dev/data rw\n4 1 0:6 / /dev/shm rw - tmpfs shm rw\n";
-    }
+    const std::string mounts =
+        "/dev/root / ext4 rw,noatime 0 0\nproc /proc proc rw 0 0\n"
+        "/dev/data /data ext4 rw,noatime 0 0\nshm /dev/shm tmpfs rw 0 0\n";
+    const std::string details =
+        "1 0 0:1 / / rw,noatime - ext4 /dev/root rw\n2 1 0:3 / /proc rw - proc proc rw\n"
+        "3 1 0:5 / /data rw,noatime - ext4 /dev/data rw\n4 1 0:6 / /dev/shm rw - tmpfs shm rw\n";
     add(folder + "/mounts", mounts);
     add(folder + "/mountinfo", details);
     add(folder + "/limits",

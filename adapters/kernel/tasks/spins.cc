@@ -93,9 +93,7 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
 // released long after the faults. Any other shows in the clients' answers, or as a caveat.
 bool Machine::IsEndless(const Thread& one) const {
   constexpr int kTimeoutsInVain = 4;
-  if (system().traits.version > 1 &&
-      (!one.spin.loop.is_proven || one.id != one.task->id || HasInput()))
-    return false;
+  if (!one.spin.loop.is_proven || one.id != one.task->id || HasInput()) return false;
   return one.spin.in_vain >= settings_.timeout * kTimeoutsInVain &&
          !one.task->program.released_spins.contains(one.spin.loop.head);
 }

@@ -63,7 +63,7 @@ bool Stalls::Named::Names(Site site) const {
 }
 
 bool Stalls::Repeats() const {
-  return settings_.may_repeat && random_.salt != 0 && StyleOf(key_, kRepeats, 4) == 0;
+  return random_.salt != 0 && StyleOf(key_, kRepeats, 4) == 0;
 }
 
 std::uint64_t Stalls::Next(std::uint64_t count) {

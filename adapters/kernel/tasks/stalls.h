@@ -63,7 +63,6 @@ class Stalls {
     std::function<void(StallRule)> on_stall;
     bool names_random = false;
     std::function<void(const std::string& path)> on_file_without_sites;
-    bool may_repeat = false;
   };
   explicit Stalls(Settings settings) : settings_(std::move(settings)) {}
 

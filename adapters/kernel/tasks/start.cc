@@ -145,7 +145,7 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
     if (place.mount != nullptr)
       return (begins_in_mount || starts_alike) && place.mount->IsSteady(place.path);
     // The dynamic linker's first call.
-    if (given == "/etc/ld.so.preload" && system().traits.version > 1) return place.Missing() != 0;
+    if (given == "/etc/ld.so.preload") return place.Missing() != 0;
     return starts_alike && (!opens || place.Missing() != 0);
   };
   const bool is_of_host = Find<MountedFile>(first) != nullptr;
@@ -162,8 +162,7 @@ bool Machine::IsOnlyLoading(bool starts_alike) {
     // Python tries to make __pycache__ in the read-only project.
     case SYS_mkdir: {
       const std::string path = TextAt(guest(), self.general(REG_RDI));
-      return system().traits.version > 1 && path.starts_with('/') &&
-             MountOf(Normalized(path)) == &host_files();
+      return path.starts_with('/') && MountOf(Normalized(path)) == &host_files();
     }
     case SYS_read:
     case SYS_pread64:
@@ -272,14 +271,14 @@ std::shared_ptr<Task> Machine::Start(const Launch& launch, bool is_first) {
   if (folder.is_folder()) made->own.folder = folder.inode;
 
   // The kept processes of a parent are not those of its child, and are never ended.
-  using Key = std::tuple<const void*, int, int, int, bool, std::vector<std::string>>;
+  using Key = std::tuple<const void*, int, int, bool, std::vector<std::string>>;
   thread_local auto& kept = *new std::map<Key, Loaded>();
   const bool starts_alike = is_first && settings_.starts_alike;
   // A program on the disk may differ from start to start.
   Loaded once;
   Loaded& loaded = MountOf(launch.path) != nullptr
-                       ? kept[{Guest::Family(), made->id, system().traits.processors,
-                               system().traits.version, starts_alike, launch.arguments}]
+                       ? kept[{Guest::Family(), made->id, system().traits.processors, starts_alike,
+                               launch.arguments}]
                        : once;
   const absl::Status status =
       loaded.guest != nullptr ? absl::OkStatus() : Load(launch, starts_alike, loaded);

@@ -14,10 +14,10 @@ namespace stampede::kernel {
 namespace {
 
 constexpr std::uint64_t kTrapFlag = 0x100;
-// Go's runtime pauses 120 times before it makes a call. A scenario from before `varies_threads`
-// keeps its run, unless a thread would never go on.
+// Go's runtime pauses 120 times before it makes a call. Without `varies_threads`, pauses end a
+// turn only if the thread would otherwise never go on.
 constexpr std::int64_t kPausesInATurn = 128;
-constexpr std::int64_t kPausesInOlderRuns = 1 << 16;
+constexpr std::int64_t kPausesWithoutVariation = 1 << 16;
 
 bool IsOurTrap(const Trap& trap) {
   return trap.signal == SIGTRAP && (trap.code == SI_USER || trap.code == TRAP_TRACE);
@@ -33,7 +33,7 @@ void Machine::RunUntilTrap() {
       512);
   constexpr std::size_t kStepsOfAMillisecond = 16;  // so the search adds a fifth to a long turn
   Thread& self = *thread_;
-  const std::int64_t pauses = settings_.varies_threads ? kPausesInATurn : kPausesInOlderRuns;
+  const std::int64_t pauses = settings_.varies_threads ? kPausesInATurn : kPausesWithoutVariation;
   bool may_wait = !is_loading_ && (threads_.size() > 1 || !task().timers.empty());
   if (!is_loading_) TellStallsOfOthers();
   clocks_.pauses = pauses;

@@ -180,9 +180,9 @@ std::string QuotedOptions(const HuntDescription& hunt) {
   return hunt.options.empty() ? "" : " " + ShellWords(hunt.options);
 }
 
-absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
-                                     const ProtocolRegistry& protocols, const Program& program,
-                                     const std::string& out) {
+absl::StatusOr<HuntSummary> ReadHunts(const std::vector<std::string>& paths,
+                                      const ProtocolRegistry& protocols, const Program& program,
+                                      const std::string& out) {
   const auto folders = FindHunts(paths);
   if (!folders.ok()) return folders.status();
   auto merged = MergeHunts(*folders);
@@ -201,7 +201,7 @@ absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
     limits[finding.run_seed] = internal::AsArguments(finding.limits);
     finding.replay_command = replay(finding.run_seed);
   }
-  for (MergedGroup& each : merged->groups) {
+  for (HuntGroup& each : merged->groups) {
     each.group.replay_command = replay(each.group.run_seed);
     if (!each.report.has_value()) continue;
     each.report->replay_command = each.group.replay_command;

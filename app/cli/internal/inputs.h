@@ -81,9 +81,9 @@ absl::StatusOr<std::unique_ptr<internal::RunSource>> ReadRecords(
 
 // Merges the hunts in these folders and logs damaged files. Rebuilds the command lines, because the
 // files could contain arbitrary commands. They name the files in `out`, unless that is empty.
-absl::StatusOr<MergedHunt> ReadHunts(const std::vector<std::string>& paths,
-                                     const ProtocolRegistry& protocols, const Program& program,
-                                     const std::string& out = "");
+absl::StatusOr<HuntSummary> ReadHunts(const std::vector<std::string>& paths,
+                                      const ProtocolRegistry& protocols, const Program& program,
+                                      const std::string& out = "");
 // The hunt's run options, ready to append to a command. Each word is quoted again, because the
 // options come from a file.
 std::string QuotedOptions(const HuntDescription& hunt);

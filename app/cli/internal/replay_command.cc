@@ -380,7 +380,8 @@ void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::Ma
       run.source->Recheck(made, std::min(options.of_search.depth, Depth::kNear));
   if (rechecked.failing.has_value()) {
     ++made.evidence.violations;
-    std::cout << "It still violates " << run.source->check().invariant << ". " << rechecked.note
+    const std::string& stored = run.source->check().invariant;
+    std::cout << (stored.empty() ? "" : "It still violates " + stored + ". ") << rechecked.note
               << "\n";
     if (rechecked.failing_run.empty()) return;
     std::cout << "Replay it:   "

@@ -9,6 +9,7 @@
 #include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/continued_runs.h"
+#include "stampede/replay/regression/regression.h"
 
 namespace stampede {
 namespace {
@@ -56,7 +57,12 @@ absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
         absl::StrCat(whole->made.remark, " ", start.status().message()));
   if (!start.ok()) return start.status();
   // The runs leave the file before its faults heal, so they may miss what it shows after that.
-  const std::optional<Violation>& violation = whole->made.outcome.violation;
+  std::optional<Violation> violation = whole->made.outcome.violation;
+  if (!violation.has_value() && whole->scenario.tries_ending) {  // it may fail in that ending
+    violation = internal::RunAttempt(source.protocol(), whole->scenario)
+                    .value_or(internal::Attempt())
+                    .result.run.violation;
+  }
   const bool is_late = violation.has_value() && !IsFatal(violation->invariant) &&
                        choices.defect.empty() && choices.disable.empty() &&
                        !source.protocol()

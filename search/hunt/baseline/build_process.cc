@@ -20,6 +20,7 @@
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
+#include "stampede/scenarios/internal/migrate.h"
 #include "stampede/sim/engine/type_numbers.h"
 
 namespace stampede::internal {
@@ -243,10 +244,11 @@ std::string RowOf(const Violation& violation) {
 
 BuildRequest BuildRequest::ToRun(const ProtocolDriver& protocol, std::string scenario) {
   const Vocabulary vocabulary = protocol.vocabulary();
-  return {.protocol = std::string(protocol.name()),
-          .scenario = std::move(scenario),
-          .messages = {vocabulary.messages.begin(), vocabulary.messages.end()},
-          .timers = {vocabulary.timers.begin(), vocabulary.timers.end()}};
+  return {
+      .protocol = std::string(protocol.name()),
+      .scenario = InVersion2IfPossible(std::move(scenario), vocabulary, protocol.usual_config()),
+      .messages = {vocabulary.messages.begin(), vocabulary.messages.end()},
+      .timers = {vocabulary.timers.begin(), vocabulary.timers.end()}};
 }
 
 void ServeBuild(const ServedBuild& build, int in, int out) {

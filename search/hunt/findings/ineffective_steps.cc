@@ -91,15 +91,14 @@ void IneffectiveSteps::Report(const scenario::Scenario& scenario, const Protocol
         "a twin had no effect: the instances of " + twin.ToString() +
         " never sent different messages. Give them different inputs, with a partition.");
   }
-  if (scenario.version >= 3) {
+  if (scenario.is_strict) {
     if (names_steps)
       lines.emplace_back(R"(If a step may have no effect, add "optional": true to it)");
     result.failure = absl::StrJoin(lines, "\n      ");
     return;
   }
   for (const std::string& line : lines)
-    result.warnings.push_back(
-        line + " In version 3 of the format, a step without effect fails the scenario.");
+    result.warnings.push_back(line + R"( With "strict": true, that fails the scenario.)");
 }
 
 }  // namespace stampede::internal

@@ -49,47 +49,9 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
   return texts;
 }
 
-// Earlier versions left the exam of a finding to its `expect`.
-bool HasLostItsExam(scenario::Scenario scenario) {
-  const bool is_generated =
-      scenario.why.starts_with("Shrunk from ") ||
-      (scenario.title.empty() && ParseJson(scenario.options).value_or(Json()).contains("programs"));
-  const ExamOptions exam = ExamOf(scenario);
-  scenario.expect.violation = "any";
-  return is_generated && ExamOf(scenario) != exam;
-}
-
 // Flexible scenarios and saved findings may skip steps.
 bool MustHaveEffects(const scenario::Scenario& scenario) {
   return !scenario.flexible.has_value() && !scenario.finding.has_value();
-}
-
-std::string NoteOnKernel(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
-  const int latest = protocol.latest_kernel();
-  if (latest == 0 || !MustHaveEffects(scenario)) return "";
-  const auto spec = SpecOfScenario(protocol, scenario);
-  const Json kernel = spec.ok() ? (*ParseJson(spec->config))["kernel"] : Json(latest);
-  if (kernel == latest) return "";
-  return "This ran on kernel " + JsonLine(kernel) +
-         R"(. A newer kernel is closer to Linux: "options": {"kernel": )" + std::to_string(latest) +
-         "}.";
-}
-
-// Tries the ending that version 3 would give an older file.
-void WarnOfEnding(const ProtocolDriver& protocol, scenario::Scenario scenario,
-                  const ScenarioResult& ran, ScenarioFileResult& result) {
-  if (ran.open_at_end.empty() || scenario.version >= 3 || scenario.stops_midway.has_value() ||
-      !scenario.expect.violation.empty())
-    return;
-  if (internal::TimeInDebuggers().count() > 0) return;  // it would stop at each breakpoint again
-  scenario.stops_midway = false;
-  const auto longer = internal::RunAttempt(protocol, scenario);
-  if (!longer.ok() || !longer->result.run.violation.has_value()) return;
-  result.warnings.push_back(
-      "the file ends while " + ran.open_at_end + ", and if the run goes on, it violates " +
-      longer->result.run.violation->invariant +
-      R"(. In version 3 of the format, that fails the scenario. "stops_midway": false shows it, )"
-      R"(and true accepts the ending.)");
 }
 
 // Runs the scenario under other salts, where it has none. If such a run is not as expected,
@@ -264,9 +226,8 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   if (!scenario.ok()) return scenario.status();
   result.title = scenario->title;
   result.expected_violation = scenario->expect.violation;
-  const std::string of_defect = internal::FitToProtocol(protocol, *scenario);
+  const std::string of_fitting = internal::FitToProtocol(protocol, *scenario);
   const bool must_have_effects = MustHaveEffects(*scenario);
-  const std::string of_kernel = NoteOnKernel(protocol, *scenario);
   const bool replays_search = search->run != 0;
   if (replays_search) scenario = internal::RunOfSearch(protocol, *scenario, *search);
   if (!scenario.ok()) return scenario.status();
@@ -284,8 +245,10 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
     result.updated = std::move(updated.text);
     result.changes = std::move(updated.changes);
   }
+  // Trying the ending would stop at each breakpoint again.
+  if (internal::TimeInDebuggers().count() > 0) scenario->stops_midway = !ChecksEnding(*scenario);
   internal::Rechecked rechecked;
-  if (!replays_search && (trace.runs == 1 || (scenario->flexible.has_value() && result.passed())))
+  if (!replays_search && (trace.runs == 1 || result.passed()))
     rechecked = internal::Recheck(protocol, *scenario, *attempt, search->depth, trace.is_old);
   if (rechecked.failing.has_value()) {
     *scenario = *rechecked.failing;
@@ -297,11 +260,6 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   ineffective.AddRun(ran);
   AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
-  if (result.passed() && HasLostItsExam(*scenario)) {
-    result.not_checked.emplace_back(
-        R"(This finding of an earlier version lost its post-recovery check when it was changed to expect "pass", )"
-        R"(so it may pass with its bug. Add "exam": true.)");
-  }
   if (scenario->passes_without_defect && result.passed()) {
     const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
     if (!without.ok()) return without.status();
@@ -322,8 +280,7 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   for (const std::size_t step : ran.idle) result.idle.push_back(shown(step));
   for (const std::size_t step : ran.not_reached) result.not_reached.push_back(shown(step));
   if (must_have_effects && result.passed()) ineffective.Report(*scenario, protocol, result);
-  if (must_have_effects && result.passed()) WarnOfEnding(protocol, *scenario, ran, result);
-  for (const std::string& note : {of_salts, of_defect, rechecked.note, of_kernel}) {
+  for (const std::string& note : {of_salts, of_fitting, rechecked.note}) {
     if (!note.empty() && result.passed()) result.not_checked.push_back(note);
     if (!note.empty() && !result.failure.empty())
       result.failure += (result.failure.ends_with('.') ? " " : ". ") + note;

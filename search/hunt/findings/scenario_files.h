@@ -64,8 +64,6 @@ struct ScenarioTrace {
   bool story = false;   // every event, in ScenarioFileResult::story
   // Each further run has other salts, where the file has none. The first that fails is recorded.
   std::uint64_t runs = 1;
-  bool updates = false;  // these two are unused, and remain so that programs keep compiling
-  std::string build = {};
   std::string search = "full";  // as `run --search`
   // Returns the command that runs `file` with another `search`.
   std::function<std::string(const std::string& file, const std::string& search)> search_command =

@@ -69,7 +69,7 @@ struct ShrinkReport {
   LastEvents last_events;           // only if the run ends its process
   std::vector<std::string> causes;  // the lines of `timeline`
   std::uint64_t steps = 0;
-  std::string story_signature;  // see StorySignature(); empty if the run ends its process
+  std::string story_signature;  // see SiteOf(); empty if the run ends its process
   // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
   // place, or if the scenario is still so long that taking any fault away upsets it.
   std::optional<std::vector<std::string>> needs;

@@ -366,7 +366,7 @@ std::optional<Shrunk> Shrinker::ReduceStorm(const Scenario& from) {
   std::erase_if(shrunk.scenario.steps, [](const scenario::Step& step) {
     return std::holds_alternative<scenario::Heal>(step.action);
   });
-  shrunk.scenario.steps.emplace_back().action = scenario::Heal{};
+  shrunk.scenario.steps.emplace_back().action = scenario::Heal{{}, /*is_permanent=*/true};
   shrunk.scenario.steps.emplace_back().action = scenario::Run{from.liveness_bound};
   return Fails(shrunk.scenario) ? std::optional(std::move(shrunk)) : std::nullopt;
 }

@@ -11,7 +11,6 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/hunt_state.h"
-#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/readable.h"
@@ -35,7 +34,6 @@ absl::StatusOr<CorpusEntry> ReadEntry(const std::string& folder) {
   // The path determines the id and the protocol, whatever the file says.
   entry->id = fs::path(folder).filename().string();
   entry->protocol = fs::path(folder).parent_path().filename().string();
-  internal::Upgrade(*entry);
   return entry;
 }
 
@@ -111,7 +109,7 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
-    verdict.doubt = rechecked.doubt;
+    verdict.doubt = rechecked.doubt.empty() ? scenario.remark.value : rechecked.doubt;
     return verdict;
   };
   const auto called =

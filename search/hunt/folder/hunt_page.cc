@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Json FactsOf(const MergedHunt& merged) {
+Json FactsOf(const HuntSummary& merged) {
   Json facts = Json::array();
   const auto add = [&facts](const char* name, const std::string& value) {
     if (value.empty()) return;
@@ -71,13 +71,13 @@ std::string AddressOf(const std::string& file, const std::string& folder) {
 }
 
 // The text of the group's file `name`; "" if it is missing.
-std::string TextOf(const MergedGroup& group, const std::string& name) {
+std::string TextOf(const HuntGroup& group, const std::string& name) {
   if (group.folder.empty()) return "";
   auto text = ReadFile(group.folder + "/" + name);
   return text.ok() ? *std::move(text) : "";
 }
 
-Json GroupOf(const MergedGroup& each, const std::string& page_folder) {
+Json GroupOf(const HuntGroup& each, const std::string& page_folder) {
   const RecordedGroup& group = each.group;
   const std::string story(kStoryName);
   const FindingReport report = each.report.value_or(FindingReport());
@@ -116,7 +116,7 @@ std::vector<HuntState> ReadProgress(const std::string& folder) {
   return states;
 }
 
-std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& progress,
+std::string HuntPage(const HuntSummary& merged, const std::vector<HuntState>& progress,
                      const std::string& title, const std::string& page_folder,
                      const internal::Verdict& verdict) {
   Json hunt = Json::object();
@@ -127,7 +127,7 @@ std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& pro
   hunt["coreSeconds"] = merged.state.core_seconds;
   hunt["findings"] = merged.findings.size();
   hunt["groups"] = Json::array();
-  for (const MergedGroup& group : merged.groups) {
+  for (const HuntGroup& group : merged.groups) {
     hunt["groups"].push_back(GroupOf(group, page_folder));
   }
   hunt["coverage"] = CoverageOf(CoveredTotals(merged.state.counts));

@@ -16,7 +16,7 @@ namespace stampede {
 std::vector<HuntState> ReadProgress(const std::string& folder);
 
 // Returns the page. Links to the groups' pages are relative to `page_folder`, the page's folder.
-std::string HuntPage(const MergedHunt& merged, const std::vector<HuntState>& progress,
+std::string HuntPage(const HuntSummary& merged, const std::vector<HuntState>& progress,
                      const std::string& title, const std::string& page_folder,
                      const internal::Verdict& verdict = {});
 

@@ -48,7 +48,7 @@ absl::Status WriteUnsynced(const std::string& file, const std::string& text) {
   return internal::SystemError("cannot write " + file);
 }
 
-absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
+absl::Status WriteDraft(const HuntSummary& merged, const std::string& draft,
                         const std::atomic<bool>* stop) {
   std::string findings;
   for (const RecordedFinding& finding : merged.findings) {
@@ -74,7 +74,7 @@ absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
   for (const auto& [name, text] : files) {
     if (auto status = WriteUnsynced(draft + "/" + name, text); !status.ok()) return status;
   }
-  for (const MergedGroup& group : merged.groups) {
+  for (const HuntGroup& group : merged.groups) {
     if (stop != nullptr && stop->load()) return absl::CancelledError("interrupted");
     const std::string place = draft + "/" + kGroupsFolder + "/" + group.group.id;
     std::error_code error;
@@ -97,14 +97,14 @@ absl::Status WriteDraft(const MergedHunt& merged, const std::string& draft,
 }
 
 // Replaces what an earlier merge wrote.
-absl::Status PutInPlace(const MergedHunt& merged, const std::string& draft,
+absl::Status PutInPlace(const HuntSummary& merged, const std::string& draft,
                         const std::string& path) {
   const std::string groups = path + "/" + kGroupsFolder;
   if (!merged.groups.empty()) {
     if (auto status = internal::MakeFolder(groups); !status.ok()) return status;
   }
   std::set<std::string> now;
-  for (const MergedGroup& group : merged.groups) {
+  for (const HuntGroup& group : merged.groups) {
     const std::string made = draft + "/" + kGroupsFolder + "/" + group.group.id;
     now.insert(group.group.id);
     std::error_code unknown;
@@ -228,7 +228,7 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
 void HuntMerger::AddGroups(const HuntFolderContents& contents) {
   std::map<std::string, std::string> id_of;  // by the signature of the violation
   for (const RecordedGroup& group : contents.groups) {
-    MergedGroup& merged = groups_[group.id];
+    HuntGroup& merged = groups_[group.id];
     std::set<std::string> signatures(merged.group.kinds.begin(), merged.group.kinds.end());
     signatures.insert(group.kinds.begin(), group.kinds.end());
     if (merged.folder.empty() || IsShorter(group, merged.group)) {
@@ -251,7 +251,7 @@ void HuntMerger::AddGroups(const HuntFolderContents& contents) {
   }
 }
 
-MergedHunt HuntMerger::Finish() {
+HuntSummary HuntMerger::Finish() {
   for (auto& [id, group] : groups_) group.group.runs.clear();
   for (auto& [key, finding] : findings_) {
     if (finding.outcome.has_value()) {
@@ -260,7 +260,7 @@ MergedHunt HuntMerger::Finish() {
       const std::string id = own != group_of_run_.end()           ? own->second
                              : alike != group_of_signature_.end() ? alike->second
                                                                   : GroupId(finding.signature);
-      MergedGroup& group = groups_[id];
+      HuntGroup& group = groups_[id];
       if (lists_runs_) group.group.runs.push_back(finding.run);
       const auto& conditions = merged_.state.conditions;
       group.is_allowed = (group.count == 0 || group.is_allowed) && conditions.has_value() &&
@@ -285,7 +285,7 @@ MergedHunt HuntMerger::Finish() {
     if (group.count > 0 || !group_of_run_.contains(group.group.run))
       merged_.groups.push_back(std::move(group));
   }
-  for (MergedGroup& each : merged_.groups) {
+  for (HuntGroup& each : merged_.groups) {
     if (each.folder.empty()) continue;
     auto report = ReadReportFile(each.folder + "/" + kReportFile);
     if (!report.ok()) continue;
@@ -294,7 +294,7 @@ MergedHunt HuntMerger::Finish() {
     each.report = *std::move(report);
   }
   std::sort(merged_.groups.begin(), merged_.groups.end(),
-            [](const MergedGroup& a, const MergedGroup& b) { return a.group.run < b.group.run; });
+            [](const HuntGroup& a, const HuntGroup& b) { return a.group.run < b.group.run; });
   const RunRanges whole(wholes_);
   if (!whole.empty()) {
     merged_.hunt.runs = {whole.ranges().front().from, whole.ranges().back().to};
@@ -309,7 +309,7 @@ MergedHunt HuntMerger::Finish() {
   return std::move(merged_);
 }
 
-absl::StatusOr<MergedHunt> MergeHunts(const std::vector<std::string>& folders) {
+absl::StatusOr<HuntSummary> MergeHunts(const std::vector<std::string>& folders) {
   HuntMerger merger;
   absl::Status first_error;
   bool any = false;
@@ -327,7 +327,7 @@ absl::StatusOr<MergedHunt> MergeHunts(const std::vector<std::string>& folders) {
   return merger.Finish();
 }
 
-absl::Status WriteMerged(const MergedHunt& merged, const std::string& path,
+absl::Status WriteMerged(const HuntSummary& merged, const std::string& path,
                          const std::atomic<bool>* stop) {
   std::error_code error;
   const bool there = fs::exists(path, error);

@@ -17,9 +17,6 @@
 
 namespace stampede {
 
-using MergedGroup = HuntGroup;
-using MergedHunt = HuntSummary;
-
 // Finds the hunt folders in `paths`: each path itself, or folders at most two levels below it.
 // Skips merged folders below a path. Includes incomplete and unreadable folders. Fails if a path
 // has no hunt folder.
@@ -32,30 +29,30 @@ class HuntMerger {
   absl::Status Add(HuntFolderContents contents);
   void AddUnread(std::string why) { merged_.unread.push_back(std::move(why)); }
   // REQUIRES: something was added.
-  MergedHunt Finish();
+  HuntSummary Finish();
 
  private:
   void AddGroups(const HuntFolderContents& contents);
 
-  MergedHunt merged_;
+  HuntSummary merged_;
   std::string first_folder_;
   std::vector<RunRange> wholes_;
   std::map<std::pair<std::uint64_t, bool>, RecordedFinding> findings_;
-  std::map<std::string, MergedGroup> groups_;  // by id
-  bool lists_runs_ = false;                    // some group has RecordedGroup::runs
+  std::map<std::string, HuntGroup> groups_;  // by id
+  bool lists_runs_ = false;                  // some group has RecordedGroup::runs
   // Group ids, by the signature of the violation and by run.
   std::map<std::string, std::string> group_of_signature_;
   std::map<std::uint64_t, std::string> group_of_run_;
 };
 
 // Reads and merges the folders. Lists unreadable folders in `unread`; fails if none is readable.
-absl::StatusOr<MergedHunt> MergeHunts(const std::vector<std::string>& folders);
+absl::StatusOr<HuntSummary> MergeHunts(const std::vector<std::string>& folders);
 
 // Writes the merged hunt and the reports of its groups to the folder `path`. Replaces the files of
 // an earlier merge and keeps other files. Fails if the folder is neither empty nor an earlier
 // merge. The files are first written to a draft folder, so a merge that fails or is stopped leaves
 // the old contents and none of its own.
-absl::Status WriteMerged(const MergedHunt& merged, const std::string& path,
+absl::Status WriteMerged(const HuntSummary& merged, const std::string& path,
                          const std::atomic<bool>* stop = nullptr);
 
 }  // namespace stampede

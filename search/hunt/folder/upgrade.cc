@@ -13,7 +13,9 @@
 #include "stampede/core/json.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/scenarios/internal/earlier_wording.h"
+#include "stampede/scenarios/scenario_result.h"
 
 namespace stampede::internal {
 namespace {
@@ -91,10 +93,6 @@ void MoveOldFailuresToRows(HuntState& state) {
   std::erase_if(notes, is_old_failure);
 }
 
-std::string SignatureOfSummary(const std::string& invariant, const std::string& summary) {
-  return SignatureOf({invariant, summary, {}, 0, {}, {}});
-}
-
 }  // namespace
 
 void Upgrade(HuntFolderContents& contents) {
@@ -103,13 +101,10 @@ void Upgrade(HuntFolderContents& contents) {
   if (state.hunt.empty())
     state.recorded = state.ended ? state.findings : std::min<std::uint64_t>(state.findings, 1);
   MoveOldFailuresToRows(state);
+  for (int kernel = 1; kernel < kKernelVersion; ++kernel)
+    absl::StrReplaceAll({{" --set kernel=" + std::to_string(kernel), ""}}, &contents.hunt.options);
   RenewSignatures(contents);
   if (!contents.hunt.limits.has_value()) AddLimitsOfCommand(contents);
-}
-
-void Upgrade(CorpusEntry& entry) {
-  if (entry.signature == SignatureOfSummary(entry.invariant, EarlierWording(entry.summary)))
-    entry.signature = SignatureOfSummary(entry.invariant, entry.summary);
 }
 
 absl::Status Upgrade(HuntSummary& summary, const ProtocolRegistry& protocols) {
@@ -137,20 +132,19 @@ void UpgradeReport(Json& report) {
 
 bool MatchesOldEntry(const CorpusEntry& entry, const FindingReport& report) {
   const Violation& violation = *report.outcome.violation;
-  const auto has_summary = [&entry](const std::string& summary) {
-    const auto plain = [&entry](const std::string& one) {
-      std::string text = SignatureOfSummary(entry.invariant, EarlierWording(one));
-      std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
-      return text;
-    };
-    return plain(summary) == plain(entry.summary);
+  const auto is_signature = [&report](const scenario::Quotation& signature) {
+    return signature.parts == std::vector{report.signature};
   };
-  if (IsFatal(violation.invariant) && violation.kind.empty() && has_summary(violation.summary))
-    return true;
+  if (std::ranges::any_of(InCurrentWording(entry.signature), is_signature)) return true;
   if (entry.tells_causes) return false;
-  const Violation earlier = BeforeValuesInSummaries(violation);
-  return entry.signature == report.story_signature || has_summary(earlier.summary) ||
-         has_summary(SummaryBeforeKinds(earlier));
+  Violation plain = violation;
+  // The brackets make a quotation fit only the whole summary.
+  const auto whole = [](const std::string& summary) { return "<" + WithoutData(summary) + ">"; };
+  plain.summary = whole(violation.summary);
+  plain.details.clear();
+  return entry.signature == report.story_signature ||
+         std::ranges::any_of(InCurrentWording(whole(entry.summary)),
+                             [&plain](const auto& summary) { return Fits(summary, plain); });
 }
 
 }  // namespace stampede::internal

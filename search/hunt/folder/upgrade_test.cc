@@ -4,6 +4,7 @@
 
 #include "gtest/gtest.h"
 #include "stampede/core/json.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede::internal {
 namespace {
@@ -26,18 +27,24 @@ TEST(FolderUpgrade, RecomputesTheSignaturesOfFindingsAndGroups) {
   EXPECT_EQ(contents.groups[0].kinds, std::vector{signature});
 }
 
-TEST(FolderUpgrade, RecomputesTheSignatureOfAnEntryThatIsOfItsSummary) {
-  const RecordedFinding finding =
-      FolderWithViolation("echo", "c0 does not echo the request").findings[0];
+TEST(FolderUpgrade, MatchesAnEntryInEarlierWording) {
+  FindingReport report;
+  report.outcome.violation = {
+      "echo", "c1: echo 7 returned 8, which does not echo the request", {}, 0, {}, {}};
+  report.signature = SignatureOf(*report.outcome.violation);
+  report.story_signature = "another story";
   CorpusEntry entry;
-  entry.invariant = finding.invariant;
-  entry.summary = finding.summary;
-  entry.signature = "echo: c# is no echo";
-  Upgrade(entry);
-  EXPECT_EQ(entry.signature, finding.signature);
+  entry.invariant = "echo";
+  entry.tells_causes = false;
   entry.signature = "echo at a client in Reply";
-  Upgrade(entry);
-  EXPECT_EQ(entry.signature, "echo at a client in Reply");
+  entry.summary = "c0 got an answer that is no echo";
+  EXPECT_TRUE(MatchesOldEntry(entry, report));
+  for (const char* other : {"c0 got an answer that repeats an id", "c0: echo 1 returned 2"}) {
+    entry.summary = other;
+    EXPECT_FALSE(MatchesOldEntry(entry, report)) << other;
+  }
+  entry.signature = "echo: c#: echo # returned #, which is no echo";
+  EXPECT_TRUE(MatchesOldEntry(entry, report));
 }
 
 TEST(FolderUpgrade, TakesLimitsFromTheCommandButNotFromThatOfANode) {
@@ -57,6 +64,13 @@ TEST(FolderUpgrade, TurnsNotesOfOldFailuresIntoRows) {
   EXPECT_EQ(row.status, FailureRow::Status::kOld);
   EXPECT_EQ(row.failures, 3);
   EXPECT_EQ(row.example.seed, 7);
+}
+
+TEST(FolderUpgrade, DropsTheSettingOfAnOlderKernel) {
+  HuntFolderContents contents;
+  contents.hunt.options = " --set kernel=3 --set processors=1";
+  Upgrade(contents);
+  EXPECT_EQ(contents.hunt.options, " --set processors=1");
 }
 
 TEST(FolderUpgrade, DropsTheUnusedKeysOfAReport) {

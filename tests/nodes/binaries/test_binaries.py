@@ -59,7 +59,7 @@ def hunt(option, *options, runs=10):
 def play(folder, option, *steps):
     """Returns the exit code of a scenario on one node, all that was said, and the node's lines."""
     scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "expect": "pass"}
-    (folder / "scenario.json").write_text(json.dumps(scenario | {"steps": steps}))
+    (folder / "scenario.json").write_text(json.dumps(scenario | {"version": 2, "steps": steps}))
     code, said = stampede("run", option, folder / "scenario.json", "--log", "debug")
     return code, said, re.findall(r"\| node-0: (.*)", said)
 

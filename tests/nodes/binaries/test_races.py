@@ -131,7 +131,7 @@ def test_a_scenario_names_a_stall(tmp_path, stall, violation, is_idle):
     asks = [{"at": "20ms", "invoke": {"type": "generate"}, "client": f"c{i}"} for i in (0, 1)]
     steps = [{"stall": "r0", "by": "10ms"} | stall, *asks, {"run": "50ms"}, {"settle": True}]
     scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 2}, "steps": steps}
-    scenario["expect"] = {"violation": violation} if violation else "pass"
+    scenario |= {"version": 2, "expect": {"violation": violation} if violation else "pass"}
     (tmp_path / "s.json").write_text(json.dumps(scenario))
     code, said = stampede("run", ids(tmp_path, "unlocked", "-O0"), tmp_path / "s.json")
     assert code == 0 and ("no effect" in said) == is_idle, said
@@ -303,15 +303,18 @@ def test_a_spin_without_a_proof_gives_way_and_the_summary_says_so(tmp_path, loop
     assert "goes on" in stampede("replay", option, 1, *options, "--log=debug")[1]
 
 
-@pytest.mark.parametrize("loop", ["for (;;) ++flag", "for (;;) if (++kept % 3 == flag + 7) break"])
-def test_an_endless_loop_beside_other_threads_hangs(tmp_path, loop):
+@pytest.mark.parametrize(
+    ("loop", "is_proven"),
+    [("for (;;) ++flag", True), ("for (;;) if (++kept % 3 == flag + 7) break", False)],
+)
+def test_an_endless_loop_beside_other_threads_hangs_or_is_undecided(tmp_path, loop, is_proven):
     body = f"pthread_t other; pthread_create(&other, 0, Idle, 0); {loop};"
     option = compiled(tmp_path, body, LOOPS + "void* Idle(void* unused) { for (;;) sleep(1); }")
     steps = [{"heal": "all"}, {"run": "2s"}]
     scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "steps": steps}
     (tmp_path / "s.json").write_text(json.dumps(scenario | {"expect": {"violation": "hang"}}))
     code, said = stampede("run", option, tmp_path / "s.json", "--step-timeout=1s")
-    assert code == 0, said
+    assert code == 0 if is_proven else code == 4 and "undecided" in said, said
 
 
 def test_a_thread_that_is_alone_again_passes_breakpoints_at_full_speed(tmp_path):

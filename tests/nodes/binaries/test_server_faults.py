@@ -58,9 +58,9 @@ def pair(folder, functions, how, own=({}, {}), **keys):
     return cluster(folder, "", roles=roles, timeout="200ms", **keys)
 
 
-def printed(folder, option, *steps, replicas=1, kernel=2):
+def printed(folder, option, *steps, replicas=1):
     scenario = {"protocol": "t", "cluster": {"replicas": replicas, "clients": 0}, "expect": "pass"}
-    scenario |= {"options": {"kernel": kernel}, "steps": steps}
+    scenario |= {"version": 2, "steps": steps}
     (folder / "s.json").write_text(json.dumps(scenario))
     code, said = stampede("run", option, folder / "s.json", "--log=debug")
     assert code == 0, said[-3000:]
@@ -151,8 +151,6 @@ def test_a_peer_sees_what_it_does_on_linux(tmp_path, real, step):
     option = pair(tmp_path, ["echo", "probe"], "correct")
     steps = [{"at": "700ms", "for": "3s"} | step, {"run": "5s"}]
     assert printed(tmp_path, option, *steps, replicas=2) == [line.strip() for line in lines]
-    if real == signal.SIGKILL:
-        assert "TimeoutError" in printed(tmp_path, option, *steps, replicas=2, kernel=1)[1]
 
 
 @pytest.mark.parametrize("kind", ["lasting-stop", "lasting-hung-disk"])
@@ -179,7 +177,7 @@ def test_a_role_cannot_ask_for_a_fault_that_the_cluster_forbids(tmp_path, kind, 
 def test_a_watchdog_may_exit_while_the_disk_hangs(tmp_path, end, hangs, code):
     """The scenario also has the default client, which the cluster file lacks."""
     option = cluster(tmp_path, f"sleep 0.1; echo >file; sync file & sleep 2; {end}")
-    scenario = {"protocol": "t", "cluster": {"replicas": 1}, "options": {"kernel": 2}}
+    scenario = {"protocol": "t", "cluster": {"replicas": 1}}
     scenario |= {"steps": [{"hung-disk": "r0", "for": hangs}, {"run": "3s"}], "expect": "pass"}
     (tmp_path / "s.json").write_text(json.dumps(scenario))
     got, said = stampede("run", option, tmp_path / "s.json")
@@ -237,7 +235,6 @@ for size in range(1, 20000, 997):
     steps = [{"short-writes": "r0"}, {"run": "1s"}]
     option = python_node(tmp_path, source)
     assert set(printed(tmp_path, option, *steps)) == {"False False False", "True True False"}
-    assert "True False True" in printed(tmp_path, option, *steps, kernel=1)
 
 
 @pytest.mark.parametrize(("loss", "left"), [("killed", "1 1 ['table']"), ("unsynced", "0 1 []")])

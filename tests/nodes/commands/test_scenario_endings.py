@@ -26,7 +26,7 @@ BLIND = {
 
 
 @pytest.mark.parametrize("case", BLIND)
-def test_a_bug_after_the_last_step_fails_version_3_and_warns_before(run, case):  # noqa: F811
+def test_a_bug_after_the_last_step_fails_version_3_and_warns_before(run, case, tmp_path):  # noqa: F811
     protocol, defect, steps = BLIND[case]
     assert run(steps, protocol=protocol)["passed"]
     broken = {"protocol": protocol, "defect": defect}
@@ -35,6 +35,14 @@ def test_a_bug_after_the_last_step_fails_version_3_and_warns_before(run, case): 
     old = run(steps, **broken, version=2)
     assert old["passed"] and "if the run goes on" in str(old["warnings"])
     assert "if the run goes on" not in str(run(steps, protocol=protocol, version=2))
+    assert '"stops_midway": false' in run(steps, **broken, version=None)["failure"]
+    assert stampede("replay", tmp_path / "s.json")[0] == 1
+    assert stampede("hunt", tmp_path / "s.json", "--runs=3", "--seed=1", "--no-shrink")[0] in (1, 4)
+    shrunk = stampede("shrink", tmp_path / "s.json", "--shrink-runs=20", cwd=tmp_path)[1]
+    assert '"expect": {"violation"' in shrunk, shrunk
+    assert run(steps, **broken, version=None, stops_midway=True)["passed"]
+    exact = run(steps, **broken, ends_exactly=True)
+    assert exact["passed"] and exact["steps"] == old["steps"] and "warnings" not in exact
 
 
 @pytest.mark.parametrize("steps", [[SETTLE], [{"run": "1ms"}]])

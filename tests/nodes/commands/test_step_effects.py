@@ -20,7 +20,8 @@ MANUAL = {"network": {"delivery": "manual"}, "timers": "manual"}
 def run(tmp_path):
     def run(steps, *options, **keys):
         usual = {"version": 3, "protocol": "vsr", "steps": steps, "expect": "pass"}
-        (tmp_path / "s.json").write_text(json.dumps(usual | keys))
+        file = {key: value for key, value in (usual | keys).items() if value is not None}
+        (tmp_path / "s.json").write_text(json.dumps(file))
         code, said = stampede("run", tmp_path / "s.json", "--format=json", *options)
         return json.loads(re.search(r"^{.*", said, re.M)[0]) | {"code": code}
 
@@ -60,7 +61,9 @@ def test_a_step_without_effect_fails_version_3_and_warns_before(run, step, reaso
     new, old = (run([step, PUT, SETTLE], version=version) for version in (3, 2))
     assert new["code"] == 1 and reason in new["failure"] and idle(new) == [1], new
     (warning,) = old["warnings"]
-    assert old["code"] == 0 and reason in warning and "version 3" in warning and idle(old) == [1]
+    assert old["code"] == 0 and reason in warning and "strict" in warning and idle(old) == [1]
+    plain = run([step, PUT, SETTLE], version=None)
+    assert plain["code"] == 1 and reason in plain["failure"] and idle(plain) == [1], plain
     allowed = run([step | {"optional": True}, PUT, SETTLE])
     assert allowed["code"] == 0 and not idle(allowed), allowed
 
@@ -334,7 +337,20 @@ def test_a_sync_on_a_full_disk_is_an_effect_as_in_earlier_releases(run, tmp_path
 def test_binaries_get_the_settings_of_their_version(run, tmp_path):
     option, trace = cluster(tmp_path, ["sleep", "99"]), tmp_path / "t.jsonl"
     usual = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}}
-    for keys, kernel in (({}, 4), ({"version": 2}, 1), ({"options": {"kernel": 1}}, 1)):
+    now = {"processors": 2, "varies_threads": True, "keeps_alive_as_linux": True, "kernel": 4}
+    old = now | {"processors": 1, "varies_threads": False, "keeps_alive_as_linux": False}
+    for keys, settings, named in (
+        ({}, now, 4),
+        ({"version": 2}, old, 1),
+        ({"version": None}, old, 1),
+        ({"version": 2, "options": {"kernel": 4, "processors": 3}}, old | {"processors": 3}, 4),
+        *(({"options": {"kernel": kernel}}, now, kernel) for kernel in (1, 2, 3, 4)),
+    ):
         result = run([WAIT], option, "--trace", trace, **usual, **keys)
-        assert f'"kernel":{kernel}' in trace.read_text()
-        assert ("newer kernel" in str(result)) == (kernel == 1), result
+        header = json.loads(trace.read_text().partition("\n")[0])
+        assert settings.items() <= header["cluster"]["config"].items(), keys
+        replayed = stampede("replay", option, tmp_path / "s.json")[1]
+        for said in (str(result), replayed):
+            assert (f"is for kernel {named}, but it ran on kernel 4" in said) == (named < 4), said
+        assert "Every step matches" in stampede("replay", option, trace)[1]
+    assert "only version 4" in run([WAIT], option, **usual, options={"kernel": 5})["error"]

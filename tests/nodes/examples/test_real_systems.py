@@ -13,7 +13,6 @@ SCENARIOS = {
     "etcd/serializable.json": {"scenarios/stale-read.json": "read k0: 10"},
     "etcd/cluster.json": {
         "scenarios/torn-first-start.json": "(invalid database)",
-        "scenarios/half-a-record.json": "walpb: crc mismatch",
         "scenarios/hole-in-log.json": "is out of range [lastIndex",
     },
     "etcd/compaction.json": {"scenarios/falling-revision.json": "gets a higher revision"},
@@ -25,7 +24,6 @@ SCENARIOS = {
         "job-of-zeros.json": "FOUND 1 500\\x0d\\x0a\\x00",
         "failed-sync.json": "fsync: Input/output error",
         "failed-read.json": "You may be missing data",
-        "failed-write.json": "in filewrite: write",
     },
     "trophies/beanstalkd/posix.json": {"lost-binlog.json": 'lost the creation of "data/binlog.1"'},
     "trophies/redis/kill.json": {
@@ -65,15 +63,25 @@ def test_a_scenario_keeps_its_outcome(cluster, scenario):
 
 
 @pytest.mark.parametrize(
-    "scenario", ["etcd/scenarios/half-a-record.json", "trophies/beanstalkd/failed-write.json"]
+    ("folder", "scenario"),
+    [("etcd", "etcd-half-a-record.json"), ("trophies/beanstalkd", "beanstalkd-failed-write.json")],
 )
-def test_a_withdrawn_scenario_passes_with_the_short_writes_of_ext4(tmp_path, scenario):
-    file = EXAMPLES / scenario
-    today = json.loads(file.read_text()) | {"options": {"kernel": 2}, "expect": "pass"}
-    (tmp_path / "s.json").write_text(json.dumps(today))
-    folder = file.parent.parent if file.parent.name == "scenarios" else file.parent
-    code, said = stampede("run", "--cluster", folder / "cluster.json", tmp_path / "s.json")
-    assert code == 0, said
+def test_a_finding_that_needs_a_short_write_which_ext4_lacks_no_longer_fails(folder, scenario):
+    file = ROOT / "tests/data/stored/kernel-1" / scenario
+    code, said = stampede("run", "--cluster", EXAMPLES / folder / "cluster.json", file)
+    assert code == 1 and "the scenario ended without one" in said, said
+    assert "is for kernel 1, but it ran on kernel 4" in said, said
+
+
+@pytest.mark.parametrize("kernel", [None, 2, 3])
+def test_a_finding_of_an_older_kernel_keeps_its_outcome(tmp_path, kernel):
+    file = ROOT / "tests/data/stored/kernel-1/beanstalkd-failed-sync.json"
+    stored = json.loads(file.read_text())
+    stored["options"] |= {"kernel": kernel} if kernel else {}
+    (tmp_path / "s.json").write_text(json.dumps(stored))
+    cluster = EXAMPLES / "trophies/beanstalkd/cluster.json"
+    code, said = stampede("run", "--cluster", cluster, tmp_path / "s.json")
+    assert code == 0 and f"is for kernel {kernel or 1}, but it ran on kernel 4" in said, said
 
 
 def test_the_bug_of_the_readme():

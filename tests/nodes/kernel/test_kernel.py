@@ -146,7 +146,7 @@ time.sleep(9999)"""
     option = python(tmp_path, program, {"count": 2}, timeout="1s")
     steps = [{"at": "1s", "partition": [["r0"], ["r1"]]}, {"run": "1000s"}]
     scenario = {"protocol": "t", "cluster": {"replicas": 2, "clients": 0}, "expect": "pass"}
-    scenario |= {"options": {"keeps_alive_as_linux": of_linux}, "steps": steps}
+    scenario |= {"version": 2, "options": {"keeps_alive_as_linux": of_linux}, "steps": steps}
     (tmp_path / "cut.json").write_text(json.dumps(scenario))
     code, said = stampede("run", option, tmp_path / "cut.json", "--log=debug")
     assert code == 0, said[-2000:]

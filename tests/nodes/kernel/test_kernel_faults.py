@@ -24,15 +24,14 @@ def on_linux(*words, command=(sys.executable,), cwd=None):
     return subprocess.Popen([*command, PROBES, *words], text=True, cwd=cwd, **pipes)
 
 
-def expect_since_kernel(folder, text, functions, *steps, kernel=3):
+def expect_printed(folder, text, functions, *steps):
     shutil.copy(PROBES, folder)
     roles = [
         {"name": name, "command": f"python3 -S /project/{PROBES.name} {function}; exec sleep 99"}
         for name, function in zip(["server", "caller"][-len(functions) :], functions, strict=True)
     ]
     run = [folder, cluster(folder, "", roles=roles), *steps, {"run": "4s"}]
-    assert printed(*run, replicas=len(roles), kernel=kernel) == text.splitlines()
-    assert printed(*run, replicas=len(roles), kernel=kernel - 1) != text.splitlines()
+    assert printed(*run, replicas=len(roles)) == text.splitlines()
 
 
 def test_a_kill_resets_the_connections_that_linux_resets(tmp_path):
@@ -45,7 +44,7 @@ def test_a_kill_resets_the_connections_that_linux_resets(tmp_path):
         server.kill()
         text += peer.stdout.read()
     kill = {"at": "1s", "crash": "r0", "loss": "killed", "for": "2s"}
-    expect_since_kernel(tmp_path, text, ["victim", "witness"], kill)
+    expect_printed(tmp_path, text, ["victim", "witness"], kill)
 
 
 def test_a_stop_interrupts_the_calls_that_linux_interrupts(tmp_path):
@@ -55,7 +54,7 @@ def test_a_stop_interrupts_the_calls_that_linux_interrupts(tmp_path):
             time.sleep(0.5)
             probe.send_signal(each)
         text += probe.communicate(timeout=100)[0]
-    expect_since_kernel(tmp_path, text, ["waits"], {"at": "0.5s", "stop": "r0", "for": "0.5s"})
+    expect_printed(tmp_path, text, ["waits"], {"at": "0.5s", "stop": "r0", "for": "0.5s"})
 
 
 def test_ipv6_sockets_are_those_of_a_linux_without_ipv6_addresses(tmp_path):
@@ -63,11 +62,11 @@ def test_ipv6_sockets_are_those_of_a_linux_without_ipv6_addresses(tmp_path):
         pytest.skip("no network namespace")
     text = on_linux("dual_stack", command=[*ALONE, PREPARE, "sh"]).communicate()[0]
     assert "::ffff:" in text
-    expect_since_kernel(tmp_path, text, ["dual_stack"])
+    expect_printed(tmp_path, text, ["dual_stack"])
 
 
-@pytest.mark.parametrize(("function", "kernel"), [("full_disk", 3), ("sync_on_full_disk", 4)])
-def test_a_full_disk_does_what_it_does_on_ext4(tmp_path, function, kernel):
+@pytest.mark.parametrize("function", ["full_disk", "sync_on_full_disk"])
+def test_a_full_disk_does_what_it_does_on_ext4(tmp_path, function):
     """The mount is private to the probe, and ends with it."""
     mount = "mkdir disk && /sbin/mkfs.ext4 -q -b 4096 -m 0 image 16M >&2 && mount image disk"
     alone = ["unshare", "-m", "sh", "-c", mount + ' && cd disk && exec "$@"', "sh", sys.executable]
@@ -79,7 +78,7 @@ def test_a_full_disk_does_what_it_does_on_ext4(tmp_path, function, kernel):
             subprocess.run(["dd", "if=/dev/zero", target, "bs=4k", "count=5000", "conv=fsync"])
         text += probe.communicate("\n")[0]
     fills = {"at": "0.5s", "full-disk": "r0"}
-    expect_since_kernel(tmp_path, text, [function], fills, kernel=kernel)
+    expect_printed(tmp_path, text, [function], fills)
 
 
 @pytest.mark.parametrize("file_system", ["posix", "ext4"])
@@ -102,7 +101,7 @@ for (size, n), log in logs.items():
         ["python3", "-Sc", "import os, time" + source + "time.sleep(99)"],
         file_system=file_system,
     )
-    lines = printed(tmp_path, option, *steps, kernel=3)
+    lines = printed(tmp_path, option, *steps)
     cuts = {tuple(map(int, line.split())) for line in lines}
     if file_system == "ext4":
         assert len(lines) == 65 * 5 and all(size == taken for size, taken in cuts)

@@ -34,7 +34,7 @@ Result LookUp(LinkedProcess& process, const char* name, const char* service, con
   const addrinfo hints = given != nullptr ? *given : addrinfo();
   const auto host = HostNamed(process, name, hints.ai_flags);
   if (!host.has_value() || (name == nullptr && service == nullptr)) return EAI_NONAME;
-  // A Linux without IPv6 knows its two special addresses, and fails in socket().
+  // A node has no IPv6 address, but it knows the two special ones.
   const bool is_six = hints.ai_family == AF_INET6 && name == nullptr;
   if (hints.ai_family != AF_UNSPEC && hints.ai_family != AF_INET && !is_six) return EAI_ADDRFAMILY;
   Endpoint endpoint{*host, 0};
