@@ -54,9 +54,9 @@ esac
 
 # What the hunt of the correct store prints on any machine. A commit that changes a value says why.
 case $way in
-  pure) golden='"fingerprint":"PLACEHOLDER"' ;;
-  hosted) golden='"fingerprint":"PLACEHOLDER"' ;;
-  unchanged) golden='"fingerprint":"PLACEHOLDER"' ;;
+  pure) golden='"fingerprint":"1299853889447841454"' ;;
+  hosted) golden='"fingerprint":"4457726949191923441"' ;;
+  unchanged) golden='"fingerprint":"3802114781053521019"' ;;
   python) golden='"fingerprint":"2487820933230960848"' ;;
   go) golden='"fingerprint":"17737866899714615518"' ;;
   # Their fingerprints cover system calls, which depend on the compiler and on the build of Python.
