@@ -200,7 +200,11 @@ struct Hosted : hosted::internal::ClientsOf<
   static std::optional<std::uint64_t> ReportedDigest(const Replica& replica) {
     return replica.digest;
   }
-  static void End(Replica& replica) { replica.process.reset(); }
+  static void End(Replica& replica) {
+    // A kernel's state points into its process, and a finding may still show it.
+    if constexpr (hosted::internal::IsKernel<Node>) replica.state = {};
+    replica.process.reset();
+  }
   static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
                         std::uint64_t key, Durable& left) {
