@@ -55,6 +55,15 @@ func expect(t *testing.T, got string, parts ...string) {
 	}
 }
 
+func TestAFieldThatIsLeftOutIsNotInTheHello(t *testing.T) {
+	hello := func(p Protocol[*scripted]) string { return string(p.hello("")) }
+	expect(t, hello(Protocol[*scripted]{Faults: &Faults{Crashes: 0}}), `"faults":{"crashes":0,"wipes":false}`)
+	expect(t, hello(Protocol[*scripted]{Faults: &Faults{Restarts: false}}), `"faults":{"restarts":false,"wipes":false}`)
+	expect(t, hello(Protocol[*scripted]{Clocks: &Clocks{Drift: 0.01}}), `"clocks":{"drift_per_million":10000}`)
+	expect(t, hello(Protocol[*scripted]{Clocks: &Clocks{Offset: 0, Jump: time.Second}}), `"clocks":{"jump":1000000,"offset":0}`)
+	expect(t, hello(Protocol[*scripted]{Waives: []Guarantee{LoneRequests}}), `"waives":["lone-requests"]`)
+}
+
 func TestEffects(t *testing.T) {
 	got := answers(t, func(env *Env) {
 		env.Broadcast("Hi", map[string]int{"a": 1})

@@ -18,6 +18,8 @@ package stampede
 import (
 	"encoding/json"
 	"fmt"
+	"math"
+	"reflect"
 	"time"
 )
 
@@ -187,10 +189,11 @@ const (
 	SameStates     Check = "same-states"
 )
 
-// A Guarantee turns on a stricter check. Correct systems exist without each, so none is assumed.
+// A Guarantee is something that most systems promise. Violating one of Protocol.Guarantees fails a
+// run, those of Protocol.Waives are not checked, and violating any other makes the hunt undecided.
 type Guarantee string
 
-// docs/node-reports.md describes them.
+// docs/guarantees.md describes them, and the others.
 const (
 	MonotonicTerms         Guarantee = "monotonic-terms"
 	StableVotes            Guarantee = "stable-votes"
@@ -236,27 +239,47 @@ type Versions struct {
 // AnyMinority is a value of Faults.Crashes.
 const AnyMinority = -1
 
-// Faults are those of machines that the protocol promises to survive.
+// Faults are those of machines that the protocol promises to survive. A field that is left out keeps
+// its default. Only nil can tell that from 0 or false, so two fields have the type any.
 type Faults struct {
-	Crashes  int  // how many nodes may crash for ever
-	Restarts bool // any node may crash and restart with its disk
+	Crashes  any  // an int: how many nodes may crash for ever. Default: AnyMinority
+	Restarts any  // a bool: any node may crash and restart with its disk. Default: true
 	Wipes    bool // or with an empty disk
 }
 
-// MarshalJSON writes the faults as the hello has them.
+// MarshalJSON writes the faults as the hello has them. Stampede refuses a value of another type.
 func (f Faults) MarshalJSON() ([]byte, error) {
-	all := map[string]any{"restarts": f.Restarts, "wipes": f.Wipes}
-	if f.Crashes != AnyMinority {
+	all := map[string]any{"wipes": f.Wipes}
+	if f.Crashes != nil && f.Crashes != AnyMinority {
 		all["crashes"] = f.Crashes
+	}
+	if f.Restarts != nil {
+		all["restarts"] = f.Restarts
 	}
 	return json.Marshal(all)
 }
 
-// Clocks are the largest errors of clocks that the protocol allows.
+// Clocks are the largest errors of clocks that the protocol allows. As in [Faults], a field that is
+// left out keeps its default.
 type Clocks struct {
-	Offset time.Duration
-	Drift  float64 // 1: from half to twice the true speed
-	Jump   time.Duration
+	Offset any // a time.Duration. Default: 1s
+	Drift  any // a number. Default: 1, from half to twice the true speed
+	Jump   any // a time.Duration. Default: 400ms
+}
+
+func (c Clocks) declare(all map[string]any) {
+	clocks := map[string]any{}
+	add := func(key string, value any, scale float64) {
+		if number := reflect.ValueOf(value); number.CanInt() || number.CanFloat() {
+			clocks[key] = int64(math.Round(number.Convert(reflect.TypeOf(scale)).Float() * scale))
+		} else if value != nil {
+			clocks[key] = value // Stampede names the key
+		}
+	}
+	add("offset", c.Offset, 1e-3)
+	add("drift_per_million", c.Drift, 1e6)
+	add("jump", c.Jump, 1e-3)
+	all["clocks"] = clocks
 }
 
 // A Role has groups of nodes with one task, such as shards.
@@ -290,6 +313,7 @@ type Protocol[N Node] struct {
 	NotLinearizable bool           `json:"-"` // the same as the promise Eventual
 	Checks          []Check        `json:"checks,omitempty"`
 	Guarantees      []Guarantee    `json:"guarantees,omitempty"`
+	Waives          []Guarantee    `json:"waives,omitempty"`
 	Invariants      []Invariant[N] `json:"invariants,omitempty"`
 	Eventually      []Condition[N] `json:"eventually,omitempty"`
 	Leaders         *Leaders       `json:"leaders,omitempty"`
@@ -324,12 +348,8 @@ func (p Protocol[N]) hello(build string) []byte {
 	if p.Timeout != 0 {
 		all["timeout"] = p.Timeout.Microseconds()
 	}
-	if c := p.Clocks; c != nil {
-		all["clocks"] = map[string]int64{
-			"offset":            c.Offset.Microseconds(),
-			"drift_per_million": int64(c.Drift * 1e6),
-			"jump":              c.Jump.Microseconds(),
-		}
+	if p.Clocks != nil {
+		p.Clocks.declare(all)
 	}
 	return append(encode(all), '\n')
 }

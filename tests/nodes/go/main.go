@@ -10,7 +10,7 @@ import (
 
 var quirk = os.Args[len(os.Args)-1]
 
-var oneServer = &stampede.Faults{Restarts: true}
+var oneServer = &stampede.Faults{Crashes: 0}
 
 // quiet ignores what a node does not handle.
 type quiet struct{}

@@ -147,7 +147,7 @@ func main() {
 		New: func() *node { return &node{} }, Name: "quirks", Timers: []string{"tick"},
 		Workload: stampede.Set, Checks: []stampede.Check{stampede.SameCommands},
 		Invariants: []stampede.Invariant[*node]{{Name: "forwards", Check: forwards}},
-		Faults:     &stampede.Faults{Restarts: true}, Progress: stampede.WholeNetwork,
+		Faults:     &stampede.Faults{Crashes: 0}, Progress: stampede.WholeNetwork,
 	})
 }
 """

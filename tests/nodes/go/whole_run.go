@@ -144,7 +144,7 @@ func serveWholeRun() {
 	}
 	switch os.Args[2] {
 	case "turns":
-		p.Clocks = &stampede.Clocks{Offset: 10 * time.Millisecond}
+		p.Clocks = &stampede.Clocks{Offset: 10 * time.Millisecond, Drift: 0, Jump: 0}
 		if quirk == "drifts" {
 			p.Clocks.Drift = 0.5
 		}

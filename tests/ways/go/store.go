@@ -254,7 +254,7 @@ func main() {
 		Defects:  defects,
 		Workload: stampede.KV,
 		Repeats:  true,
-		Faults:   &stampede.Faults{Restarts: true},
+		Faults:   &stampede.Faults{Crashes: 0},
 		Progress: stampede.WholeNetwork,
 	})
 }

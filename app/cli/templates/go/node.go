@@ -121,8 +121,9 @@ func main() {
 		Invariants: []stampede.Invariant[*node]{
 			{Name: "primary-is-ahead", What: "no backup has a longer log than the primary", Check: primaryIsAhead},
 		},
-		// There is no failover, so every node that crashes must restart.
-		Faults:   &stampede.Faults{Crashes: 0, Restarts: true},
+		// Nobody replaces the primary, so no node may be lost or cut off permanently. Delete these two
+		// lines if your nodes fail over.
+		Faults:   &stampede.Faults{Crashes: 0},
 		Progress: stampede.WholeNetwork,
 	})
 }

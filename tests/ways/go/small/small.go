@@ -135,13 +135,13 @@ func main() {
 		Defects:  []stampede.Defect{{Name: "planted", What: "The bug of this workload."}},
 		Workload: workload,
 		Promise:  stampede.Eventual,
-		Faults:   &stampede.Faults{Restarts: true},
+		Faults:   &stampede.Faults{Crashes: 0},
 		Progress: stampede.WholeNetwork,
 	}
 	switch workload {
 	case stampede.Lock:
 		protocol.Promise, protocol.Lease = stampede.Linearizable, lease
-		protocol.Clocks = &stampede.Clocks{Offset: time.Second}
+		protocol.Clocks = &stampede.Clocks{Offset: time.Second, Drift: 0, Jump: 0}
 	case stampede.Counter:
 		protocol.Faults.Crashes, protocol.Progress = 1, stampede.ConnectedMajority
 	}
