@@ -3,7 +3,7 @@ stampede_library(core PIC
     aim.h check.h clock_bounds.h cluster.h connectivity.h defect.h disk.h disk_faults.h effects.h enum_names.h
     field_type.h fields.h fingerprint.h hash.h input.h keyed_random.h liveness_bound.h network.h
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h
-    run_position.h shared_map.h show.h time.h versions.h violation.h
+    run_position.h sabotage.h shared_map.h show.h time.h versions.h violation.h
     calls/calls.h calls/object_store.h groups/layout.h
     contract/byzantine.h contract/clients.h contract/faults.h contract/layouts.h contract/log.h contract/progress.h
     contract/reports.h contract/setup.h

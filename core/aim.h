@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_CORE_AIM_H_
 #define STAMPEDE_CORE_AIM_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -26,6 +27,7 @@ struct AimOptions {
   bool spares_checkers = false;  // clients only read while many writes have no answer
   bool examines = false;         // the run has an exam
   std::vector<std::string> examined_kinds = {};  // of operations; empty: all
+  std::size_t min_questions = 0;                 // of the exam, so that it can ask every node
 };
 
 // Describes the next operation of the post-recovery check

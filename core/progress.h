@@ -21,7 +21,12 @@ struct LivenessDemand {
   Duration bound;  // time allowed for recovery
   // Every client must be answered, even if the protocol promises no progress.
   bool progress = false;
-  Guarantees guarantees = {};  // that are checked although the protocol may not declare them
+  StatedGuarantees guarantees = {};  // besides the protocol's own
+
+  template <class P>
+  internal::GuaranteeWatch WatchOf() const {
+    return internal::GuaranteeWatch(kGuaranteesOf<P>.With(guarantees));
+  }
 };
 
 // The parts of the post-recovery check (sim/post_recovery/post_recovery_check.h). They are disabled

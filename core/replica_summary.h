@@ -38,9 +38,11 @@ constexpr std::uint64_t TermOfBallot(std::uint64_t round, std::uint64_t node) {
 }
 
 // The faults under which a protocol promises safety and liveness. An adversary may plan them.
+// A field that is left out is as it is for a protocol without a Budget.
 struct FaultBudget {
-  int crashes = 0;             // how many replicas may crash permanently
-  bool restarts = false;       // any replica may crash and restart with its disk
+  static constexpr int kAnyMinority = -1;
+  int crashes = kAnyMinority;  // how many replicas may crash permanently
+  bool restarts = true;        // any replica may crash and restart with its disk
   bool wipes = false;          // any replica may crash and restart with an empty disk
   bool client_crashes = true;  // clients may crash and restart without their state
   ClockBounds clocks = {};     // the allowed errors of node clocks

@@ -334,9 +334,13 @@ func (e *Env) reply(request Request) effect {
 // ReportRole tells checks and strategies who leads. A candidate does not serve.
 func (e *Env) ReportRole(term uint64, leading, serving bool) {
 	if now := (role{term, leading, serving}); e.role == nil || *e.role != now {
-		e.role = &role{term, leading, serving}
-		e.begin("report").number("term", int64(term)).
-			raw("leading", encode(leading)).raw("serving", encode(serving))
+		report := e.begin("report")
+		// Leaders that take turns without terms can only pass 0.
+		if term > 0 || (e.role != nil && e.role.term > 0) {
+			report = report.number("term", int64(term))
+		}
+		report.raw("leading", encode(leading)).raw("serving", encode(serving))
+		e.role = &now
 	}
 }
 

@@ -20,8 +20,8 @@
 namespace stampede {
 
 // For protocols that make a term durable before they send a message in it. No restart takes a
-// replica back to a term below one in which it has sent to another. With kMonotonicTerms no step
-// does either; without, a proposer may give up its ballot. The restarts of replicas that may be
+// replica back to a term below one in which it has sent to another. Under kMonotonicTerms no step
+// does either; otherwise a proposer may give up its ballot. The restarts of replicas that may be
 // wiped are left out. A protocol whose sync tokens grow may instead say when this holds, with
 // static bool KeepsTerm(const Cluster<P>&); its messages to clients then count too.
 //
@@ -36,7 +36,9 @@ namespace stampede {
 // the voter itself. From then on no restart forgets it, and no other candidate gets it in that
 // term, unless the voter's disk is lost. Libraries clear the vote, or set it to the leader, once
 // they know that leader. Only kStableVotes forbids that.
-template <class P>
+//
+// A protocol that does not list it has it with `kIsListed` false, as the guarantee kDurableTerm.
+template <class P, bool kIsListed = true>
 class DurableTerm {
  public:
   static constexpr InvariantInfo kInfo = {
@@ -44,22 +46,23 @@ class DurableTerm {
   static constexpr Scope kScope = Scope::kReplicas;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = "restarts";
+  static constexpr bool kAsks = kIsListed;
 
+  DurableTerm() { SetDemand({}); }
   void SetDemand(const LivenessDemand& demand) {
-    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+    guarantees_ = demand.WatchOf<P>();
+    if (kIsListed) guarantees_.Declare(Guarantee::kDurableTerm);
   }
   void Start(const Cluster<P>& cluster) {
-    if constexpr (kDeclares) {
-      on_ = P::KeepsTerm(cluster);
-    } else {
-      on_ = true;
-    }
+    using enum Guarantee;
+    on_ = IsOn(kDurableTerm) || IsOn(kMonotonicTerms) || IsOn(kStableVotes);
+    if constexpr (kDeclares) on_ = on_ && P::KeepsTerm(cluster);
     named_.assign(cluster.replicas, {});
     assumed_.assign(cluster.replicas, {});
     votes_.clear();
+    stable_votes_.clear();
     cleared_.clear();
     led_.clear();
-    has_epochs_ = false;
   }
   // Stored scenarios expect a falling term under that name.
   void LeaveStepsToMonotoneNumbers() { checks_steps_ = false; }
@@ -81,10 +84,10 @@ class DurableTerm {
     Named& named = named_[seen.node.index()];
     if (votes_.empty() && SummaryOf(seen).vote.has_value()) {
       for (const Named& one : named_) votes_.push_back(one.template ForValuesOf<Vote>());
+      stable_votes_ = votes_;
       cleared_.resize(votes_.size());
       for (const NodeId id : seen.honest()) NoteLeader(id, seen.summary(id));
     }
-    has_epochs_ |= !kDeclares && SummaryOf(seen).epoch > 0;
     named.Begin(seen);
     const Term now = TermOf(seen);
     if (now < named.latest()) {
@@ -96,18 +99,14 @@ class DurableTerm {
       if (!kDeclares && (item.to.is_client() || item.to == seen.node)) continue;
       if (item.at_once || named.latest() < now) NoteMessage(seen, item, named);
     }
-    return votes_.empty() ? std::nullopt : CheckVote(seen);
+    return votes_.empty() ? std::nullopt : CheckVotes(seen);
   }
 
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
     using enum Guarantee;
-    if (!on_) return;
-    if (checks_steps_ || Declares(kMonotonicTerms)) use.Applies(kMonotonicTerms, guarantees_);
-    if (!votes_.empty()) use.Applies(kStableVotes, guarantees_);
-    if (has_epochs_ && !Declares(kTermsSpanEpochs) && !Declares(kTermsRestartWithEpochs)) {
-      use.off.Add(kTermsSpanEpochs);
-      use.off.Add(kTermsRestartWithEpochs);
-    }
+    guarantees_.AddTo(use);
+    if (on_) use.checked = use.checked | Guarantees{kDurableTerm, kMonotonicTerms};
+    if (!votes_.empty()) use.checked.Add(kStableVotes);
   }
 
  private:
@@ -118,8 +117,8 @@ class DurableTerm {
   using Vote = std::pair<Term, std::optional<NodeId>>;
   using Votes = DurableMax<Vote, /*kCountsSyncs=*/!kDeclares>;
 
-  bool Declares(Guarantee guarantee) const { return guarantees_.Has(guarantee); }
-  bool ChecksSteps() const { return checks_steps_ && Declares(Guarantee::kMonotonicTerms); }
+  bool IsOn(Guarantee guarantee) const { return guarantees_.IsOn(guarantee); }
+  bool ChecksSteps() const { return checks_steps_ && IsOn(Guarantee::kMonotonicTerms); }
   void NoteLeader(NodeId id, const ReplicaSummary& summary) {
     if (summary.leading) led_.insert({summary.term, id});
   }
@@ -186,29 +185,45 @@ class DurableTerm {
   [[gnu::cold]] std::optional<Violation> CheckLowerTerm(const Observation<P>& seen, Named& named) {
     const Term now = TermOf(seen);
     const Term sent = named.latest();
+    using enum Guarantee;
     if (!std::holds_alternative<Boot<P>>(seen.input.event)) {
-      if (!ChecksSteps() || now.first != sent.first) return std::nullopt;
+      if (!ChecksSteps() || now.first != sent.first || !guarantees_.Fails(kMonotonicTerms))
+        return std::nullopt;
       return Violated(
           kInfo, seen,
           seen.node.ToString() + " goes back to " + Show(now) + " after it had sent " + Show(sent),
           DoubtsAbout(seen.node, sent), {"falling-term", {seen.node}});
     }
-    if (!kDeclares && BudgetAt<P>(seen.cluster, seen.node).wipes) {
-      named = {};
+    const bool may_be_wiped = !kDeclares && BudgetAt<P>(seen.cluster, seen.node).wipes;
+    // Raft keeps its term on disk, but not which configuration was committed.
+    const bool keeps_epoch = kDeclares && SummaryOf(seen).voters.empty();
+    const Guarantee broken =
+        now.second < sent.second || keeps_epoch ? kDurableTerm : kTermsRestartWithEpochs;
+    if (may_be_wiped || !IsOn(kDurableTerm) || !guarantees_.Fails(broken)) {
+      // A term that a restart has rightly lost must not count against the node's later steps.
+      if (may_be_wiped || !IsOn(kDurableTerm)) named = {};
       return std::nullopt;
     }
-    // Raft keeps its term on disk, but not which configuration was committed.
-    const bool keeps_epoch = Declares(Guarantee::kTermsRestartWithEpochs) ||
-                             (kDeclares && SummaryOf(seen).voters.empty());
-    if (!keeps_epoch && now.second >= sent.second) return std::nullopt;
     return Violated(kInfo, seen,
                     seen.node.ToString() + " starts again in " + Show(now) +
                         " after it had named " + Show(sent),
                     DoubtsAbout(seen.node, sent), {"lower-term", {seen.node}});
   }
 
-  [[gnu::noinline]] std::optional<Violation> CheckVote(const Observation<P>& seen) {
-    Votes& votes = votes_[seen.node.index()];
+  [[gnu::noinline]] std::optional<Violation> CheckVotes(const Observation<P>& seen) {
+    using enum Guarantee;
+    NoteLeader(seen.node, SummaryOf(seen));
+    for (const Guarantee one : {kDurableTerm, kStableVotes}) {
+      // The strict rule finds all that the other does.
+      if (!IsOn(one) || (one == kDurableTerm && guarantees_.Declares(kStableVotes))) continue;
+      auto violation = CheckVote(seen, /*is_strict=*/one == kStableVotes);
+      if (violation.has_value() && guarantees_.Fails(one)) return violation;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Violation> CheckVote(const Observation<P>& seen, bool is_strict) {
+    Votes& votes = (is_strict ? stable_votes_ : votes_)[seen.node.index()];
     const bool boots = std::holds_alternative<Boot<P>>(seen.input.event);
     if (boots && (seen.world == nullptr ? BudgetAt<P>(seen.cluster, seen.node).wipes
                                         : seen.world->HasLostDisk(seen.InWorld(seen.node))))
@@ -216,8 +231,6 @@ class DurableTerm {
     votes.Begin(seen);
     const std::optional<NodeId> vote = SummaryOf(seen).vote;
     const auto [term, sent] = votes.latest();
-    NoteLeader(seen.node, SummaryOf(seen));
-    const bool is_strict = Declares(Guarantee::kStableVotes);
     const bool names_leader =
         !is_strict && vote.has_value() && led_.contains({SummaryOf(seen).term, *vote});
     const bool differs = sent.has_value() && term == TermOf(seen) && vote != sent;
@@ -258,7 +271,7 @@ class DurableTerm {
     }
   }
   Term TermOf(const ReplicaSummary& summary) const {
-    return {Declares(Guarantee::kTermsSpanEpochs) ? 0 : summary.epoch, summary.term};
+    return {guarantees_.Declares(Guarantee::kTermsSpanEpochs) ? 0 : summary.epoch, summary.term};
   }
   Term TermOf(const Observation<P>& seen) const { return TermOf(SummaryOf(seen)); }
 
@@ -267,19 +280,19 @@ class DurableTerm {
            (term.first == 0 ? "" : " of epoch " + std::to_string(term.first));
   }
 
-  Guarantees guarantees_ = kGuaranteesOf<P>;
+  internal::GuaranteeWatch guarantees_;
   bool on_ = false;
   bool checks_steps_ = true;
-  bool has_epochs_ = false;
   std::vector<Named> named_;   // by replica
   std::vector<Term> assumed_;  // likewise: the latest term that only the end of a step has shown
   std::vector<Votes> votes_;   // likewise; empty until a replica reports a vote
+  std::vector<Votes> stable_votes_;           // the same, with votes that only name the leader
   std::vector<std::optional<Term>> cleared_;  // likewise: where it last dropped a vote in a step
   std::set<std::pair<std::uint64_t, NodeId>> led_;  // terms and their leaders, since that report
 
  public:
-  STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, named_, votes_, cleared_, led_)
-  STAMPEDE_LEFT_OUT(guarantees_, has_epochs_, assumed_)
+  STAMPEDE_FIELDS(DurableTerm, on_, checks_steps_, named_, votes_, stable_votes_, cleared_, led_)
+  STAMPEDE_LEFT_OUT(guarantees_, assumed_)
 };
 
 }  // namespace stampede

@@ -42,6 +42,10 @@ template <class I>
 concept HasInvariantInfo = requires {
   I::kInfo;
 };
+template <class I>
+concept JudgesAnswers = requires {
+  requires I::kJudgesAnswers;
+};
 }  // namespace internal
 
 // Checks the invariants `Is` of protocol P in the order given, and then liveness. Those of P's
@@ -70,7 +74,7 @@ class InvariantSet {
   // The names of the invariants that judge the answers that clients get.
   static std::vector<std::string_view> Judges() {
     std::vector<std::string_view> names;
-    ((kIsJudge<Is> ? names.push_back(Is::kInfo.name) : void()), ...);
+    ((internal::JudgesAnswers<Is> ? names.push_back(Is::kInfo.name) : void()), ...);
     return names;
   }
 
@@ -105,8 +109,12 @@ class InvariantSet {
   // For the post-recovery check (sim/post_recovery/post_recovery_check.h).
   bool Demands(std::string_view name) const { return liveness_.Demands(InvariantInfo{name, ""}); }
   Agreement AgreementIn(const Observation<P>& seen) { return liveness_.AgreementIn(seen); }
+  void GrantTime(Time now) { liveness_.GrantTime(now); }
+  const internal::GuaranteeWatch& guarantees() const { return liveness_.guarantees(); }
   // For the idle check (sim/post_recovery/idle_check.h).
-  bool ComparesReplicas() const { return liveness_.ComparesReplicas(); }
+  bool ComparesReplicas(const Observation<P>& seen) const {
+    return liveness_.ComparesReplicas(seen);
+  }
   bool HaveConvergedWhileIdle(const Observation<P>& seen, bool is_busy) {
     return liveness_.HaveConvergedWhileIdle(seen, is_busy);
   }
@@ -130,7 +138,10 @@ class InvariantSet {
     counts_ = {};
     started_ = true;
     if constexpr (kHasTwoSummaries) own_summaries_.assign(cluster.replicas, {});
-    ForEachPart(*this, [&](auto& part) { part.Start(cluster, demand, brief_); });
+    // A user cannot edit a part, so what the whole protocol declares or waives applies to it too.
+    LivenessDemand of_parts = demand;
+    of_parts.guarantees = kGuaranteesOf<P>.With(demand.guarantees);
+    ForEachPart(*this, [&](auto& part) { part.Start(cluster, of_parts, brief_); });
     ForEachWithPlace(*this, [&]([[maybe_unused]] auto& invariant, std::size_t) {
       if constexpr (requires { invariant.SetDemand(demand); }) invariant.SetDemand(demand);
       if constexpr (requires { invariant.LeaveStepsToMonotoneNumbers(); }) {
@@ -293,7 +304,7 @@ class InvariantSet {
     ForEachEnabled(*this, [&]<class I>(const I& invariant) {
       if constexpr (requires { invariant.judged(); }) {
         most = std::max<std::uint64_t>(most, invariant.judged());
-      } else if constexpr (kIsJudge<I>) {
+      } else if constexpr (internal::JudgesAnswers<I>) {
         most = answers;
       }
     });
@@ -451,11 +462,6 @@ class InvariantSet {
     if (!any) add("steps", counts.calls);
   }
 
-  template <class I>
-  static constexpr bool kIsJudge = requires {
-    requires I::kJudgesAnswers;
-  };
-
   template <class Set, class F>
   static void ForEachWithPlace(Set& set, [[maybe_unused]] const F& f) {
     [[maybe_unused]] std::size_t i = 0;
@@ -471,7 +477,7 @@ class InvariantSet {
   template <class I>
   void Describe(const I& invariant, std::vector<std::pair<std::string, std::string>>& facts) const {
     if constexpr (requires { invariant.Describe(ghost_); }) {
-      facts.emplace_back(std::string(I::kInfo.name), invariant.Describe(ghost_));
+      if (Applies<I>()) facts.emplace_back(std::string(I::kInfo.name), invariant.Describe(ghost_));
     }
   }
 

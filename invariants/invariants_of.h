@@ -2,14 +2,18 @@
 #ifndef STAMPEDE_INVARIANTS_INVARIANTS_OF_H_
 #define STAMPEDE_INVARIANTS_INVARIANTS_OF_H_
 
+#include <type_traits>
+
+#include "stampede/invariants/durable_term.h"
+#include "stampede/invariants/election_safety.h"
 #include "stampede/invariants/invariant_set.h"
 
 namespace stampede {
 
 // A protocol names its invariants with `using Invariants = InvariantSet<P, ...>`. If its header
 // does not include invariants/, as with the shipped protocols, specialize this template beside the
-// invariants with `using Type = InvariantSet<P, ...>`. Without either, only the protocol's
-// assertions and liveness are checked.
+// invariants with `using Type = InvariantSet<P, ...>`. They are added to the checks
+// that the protocol has anyway: its assertions, liveness, and those of its workload and reports.
 template <class P>
 struct InvariantsOf {
   using Type = InvariantSet<P>;
@@ -24,6 +28,70 @@ struct InvariantsOf<P> {
   using Type = typename P::Invariants;
 };
 
+namespace internal {
+
+template <class... Is>
+struct InvariantList {};
+
+template <class I, class Other>
+concept HasNameOf = requires {
+  requires std::bool_constant<I::kInfo.name == Other::kInfo.name>::value;
+};
+
+// Appends each invariant of the second list, unless it is void or the first has one of its name.
+template <class List, class More>
+struct WithMissing {
+  using Type = List;
+};
+template <class... Is, class Next, class... Rest>
+struct WithMissing<InvariantList<Is...>, InvariantList<Next, Rest...>>
+    : WithMissing<std::conditional_t<(std::is_void_v<Next> || ... || HasNameOf<Is, Next>),
+                                     InvariantList<Is...>, InvariantList<Is..., Next>>,
+                  InvariantList<Rest...>> {};
+
+// What an adapter adds to a protocol's `Own` invariants. Adapters specialize it.
+template <class P, class... Own>
+struct InvariantsOfAdapter {
+  using Type = InvariantList<>;
+};
+
+// The set that checks a list. A workload specializes it, and adds its checks.
+template <class P, class List>
+struct SetOfList;
+template <class P, class... Is>
+struct SetOfList<P, InvariantList<Is...>> {
+  using Type = InvariantSet<P, Is...>;
+};
+
+// A part checks the summaries that it gives to the whole protocol.
+template <class P>
+concept ReportsTerms = kHasSummary<P> && !requires {
+  requires !P::kHasOwnSummary;
+};
+template <class P>
+using InvariantsOfReports =
+    std::conditional_t<ReportsTerms<P>,
+                       InvariantList<ElectionSafety<P, false>, DurableTerm<P, false>>,
+                       InvariantList<>>;
+
+// A class of the user's own stays as it is.
+template <class P, class Set>
+struct Completed {
+  using Type = Set;
+};
+template <class P, HasInvariantInfo... Own>
+struct Completed<P, InvariantSet<P, Own...>> {
+  using WithAdapter = typename WithMissing<InvariantList<Own...>,
+                                           typename InvariantsOfAdapter<P, Own...>::Type>::Type;
+  using Type =
+      typename SetOfList<P, typename WithMissing<WithAdapter, InvariantsOfReports<P>>::Type>::Type;
+};
+
+// All checks of P. Naming its own invariants removes none of the others.
+template <class P>
+struct ChecksOf : Completed<P, typename InvariantsOf<P>::Type> {};
+
+}  // namespace internal
 }  // namespace stampede
 
 #endif  // STAMPEDE_INVARIANTS_INVARIANTS_OF_H_

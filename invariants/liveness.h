@@ -95,23 +95,24 @@ class Liveness {
   }
 
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
-    if (compares_committed_ && Demands(kConvergence) &&
-        (has_seen_recovering_ || FinishesRecovery()))
-      use.Applies(Guarantee::kFinishesRecovery, guarantees_);
-    if (!settled_ || halted_ || excuses_ || !Demands(kConvergence) || !compares_committed_) return;
-    // Without states to compare, `committed` must converge anyway.
-    if (has_states_ || guarantees_.Has(Guarantee::kCommitsConverge))
-      use.Applies(Guarantee::kCommitsConverge, guarantees_);
-    use.has_unequal_commits = catch_up_.has_excused();
+    guarantees_.AddTo(use);
+    if (!settled_ || halted_ || excuses_ || !checks_reports_) return;
+    use.checked = use.checked | Guarantees{Guarantee::kConvergence, Guarantee::kCommitsConverge,
+                                           Guarantee::kFinishesRecovery};
   }
+  // As they are at this point of the run.
+  const internal::GuaranteeWatch& guarantees() const { return guarantees_; }
 
   void Start(const LivenessDemand& demand) {
     bound_ = demand.bound;
     progress_demanded_ = demand.progress;
-    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+    guarantees_ = demand.WatchOf<P>();
+    if (DeclaresConvergence() || guarantees_.Declares(Guarantee::kConvergesWhenIdle))
+      guarantees_.Declare(Guarantee::kConvergence);
+    checks_reports_ = Demands(kConvergence);
     healed_at_.reset();
     catch_up_ = {};
-    compares_committed_ = has_seen_recovering_ = has_states_ = false;
+    has_states_ = false;
     settled_ = false;
     halted_ = false;
     at_rest_ = false;
@@ -138,6 +139,12 @@ class Liveness {
       }
     }
     if (settled_ || seen.now <= deadline_) return std::nullopt;
+    if (DropUndeclared(seen)) {
+      GrantTime(seen.now);
+      at_rest_ = IsAtRest(seen);
+      settled_ = IsSettled(seen);
+      return std::nullopt;
+    }
     return Report(seen,
                   " " + ShowDuration(bound_) + " after healing" +
                       (seen.connectivity->anything_lasts() ? ", with permanent faults" : ""),
@@ -155,6 +162,7 @@ class Liveness {
     settled_ = at_rest_ = IsAtRest(seen);
     if (!settled_ && (!Demands(Missed(seen)) || PromisesNothing(seen))) settled_ = halted_ = true;
     if (!settled_ && catch_up_.Relax()) settled_ = at_rest_ = IsAtRest(seen);
+    if (!settled_ && DropUndeclared(seen)) settled_ = at_rest_ = IsAtRest(seen);
     if (settled_) return std::nullopt;
     return Report(seen, ", and no message or timer is pending", "idle");
   }
@@ -168,13 +176,19 @@ class Liveness {
     settled_ = halted_ = at_rest_ = false;
   }
 
+  // Whatever is due gets half of the bound from `now`.
+  void GrantTime(Time now) {
+    deadline_ = std::max(deadline_, now + Duration(bound_.microseconds() / 2));
+  }
+
   // REQUIRES: the run has healed.
   Agreement AgreementIn(const Observation<P>& seen) {
     if (!healed_at_.has_value()) Begin(seen);
     // Only the exam's first look needs it, and the protocol's CanProgress may be slow.
     Agreement agreement{seen.world->exam().has_begun || !PromisesNothing(seen), core_};
     if constexpr (!kHasLog<P> && kHasDigest) {
-      if (excuses_ || !compares_ || !compares_states_) return agreement;
+      if (excuses_ || !compares_ || !compares_states_ || !IsOn(Guarantee::kConvergence))
+        return agreement;
       for (const ReplicaGroup group : seen.cluster.layout()) {
         const ReplicaSet members = core_ & group.members();
         if constexpr (requires { P::StateDigest(seen.replicas[0]); })
@@ -187,9 +201,13 @@ class Liveness {
   }
 
   // Whether `convergence` is on, and the replicas show anything to compare.
-  bool ComparesReplicas() const {
-    if constexpr (kDeclaresAtRunTime) return Demands(kConvergence) && P::DeclaresConvergence();
-    return Demands(kConvergence) && (kComparesStates || kConverges<P>);
+  bool ComparesReplicas(const Observation<P>& seen) const {
+    if (!Demands(kConvergence)) return false;
+    if (DeclaresConvergence()) return true;
+    const ReplicaSet all = seen.all_replicas();
+    return IsOn(Guarantee::kConvergence) && std::any_of(all.begin(), all.end(), [&](NodeId id) {
+             return seen.summary(id).committed > 0 || ReportsData(seen.replica(id));
+           });
   }
   // Like `convergence`, but before healing. REQUIRES: no link is cut, and no client will invoke.
   bool HaveConvergedWhileIdle(const Observation<P>& seen, bool is_busy) {
@@ -201,7 +219,7 @@ class Liveness {
     core_ = NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up) & seen.up;
     catch_up_.Relax();
     Compare(seen);
-    return HasConverged(seen);
+    return !FindUnmet(seen, /*is_idle=*/true).has_value();
   }
 
   // Whether the run can end: all demands are met, or the group has halted.
@@ -273,11 +291,22 @@ class Liveness {
     // commits.
     compares_states_ = kComparesStates && !kRotatesLeaders<P> &&
                        !(kHasLog<P> && BudgetOf<P>(seen.cluster).byzantine > 0);
-    compares_committed_ = kConverges<P> || (kComparesStates && !compares_states_);
-    if constexpr (kDeclaresAtRunTime) compares_committed_ = P::DeclaresConvergence();
+    // Equal logs have equal `committed`.
+    compares_committed_ = kConverges<P> || !kHasLog<P> || !compares_states_;
   }
 
-  bool FinishesRecovery() const { return guarantees_.Has(Guarantee::kFinishesRecovery); }
+  static bool DeclaresConvergence() {
+    if constexpr (kDeclaresAtRunTime) return P::DeclaresConvergence();
+    return kComparesStates || kConverges<P>;
+  }
+  static bool ReportsData([[maybe_unused]] const typename P::Replica& replica) {
+    if constexpr (kDeclaresAtRunTime) return P::ReportedDigest(replica).has_value();
+    return false;
+  }
+  // Without `convergence`, a run still waits for what is declared, and halts if that does not come.
+  bool IsOn(Guarantee one) const {
+    return checks_reports_ ? guarantees_.IsOn(one) : guarantees_.Declares(one);
+  }
 
   // A run that heals at once is at rest before its nodes have started, which are its first steps.
   bool IsSettled(const Observation<P>& seen) const {
@@ -288,23 +317,17 @@ class Liveness {
     if (!seen.clients_done) catch_up_.Restart();
     if (excuses_ || !seen.clients_done) return seen.clients_done;
     Compare(seen);
-    return HasConverged(seen) && !FindDuty(seen).has_value();
+    return !FindUnmet(seen).has_value() && !FindDuty(seen).has_value();
   }
   void Compare(const Observation<P>& seen) {
-    // In C++, kConverges is about `committed`. An external node may mean only its data: a primary
-    // counts reads as commits, and tells its backups only of writes.
+    // kConverges is about `committed`. Otherwise only the states may be meant: a primary counts
+    // reads as commits, and tells its backups only of writes.
+    has_states_ = compares_states_ && !kConverges<P>;
     if constexpr (kDeclaresAtRunTime) {
-      has_states_ = std::all_of(core_.begin(), core_.end(), [&](NodeId id) {
-        return P::ReportedDigest(seen.replica(id)).has_value();
-      });
+      has_states_ = std::all_of(core_.begin(), core_.end(),
+                                [&](NodeId id) { return ReportsData(seen.replica(id)); });
     }
-    const bool states_suffice = has_states_ && catch_up_.is_relaxed() &&
-                                !guarantees_.Has(Guarantee::kCommitsConverge) &&
-                                Converged(seen, core_);
-    if (compares_committed_) {
-      catch_up_.Update(seen.cluster.layout(), seen.summaries, core_,
-                       {.recovery = FinishesRecovery(), .commits = !states_suffice});
-    }
+    if constexpr (kHasSummary<P>) catch_up_.Update(seen.cluster.layout(), seen.summaries, core_);
     if constexpr (kHasDigest && !kHasLog<P> && !kHasParts<P>) {
       if (catch_up_.is_relaxed()) {
         catch_up_.CompareStates(seen.cluster.layout(), seen.summaries, core_,
@@ -312,9 +335,33 @@ class Liveness {
       }
     }
   }
-  bool HasConverged(const Observation<P>& seen) const {
-    return catch_up_.is_done() &&
-           (!compares_states_ || catch_up_.states_match() || Converged(seen, core_));
+  // The guarantee that keeps the replicas from having converged, as of the last Compare(). The idle
+  // check leaves out the undeclared ones, which it would mistake for kConvergesWhenIdle.
+  std::optional<Guarantee> FindUnmet(const Observation<P>& seen, bool is_idle = false) const {
+    const auto is_due = [&](Guarantee one) {
+      return is_idle && one != Guarantee::kConvergence ? guarantees_.Declares(one) : IsOn(one);
+    };
+    if (compares_states_ && is_due(Guarantee::kConvergence) && !catch_up_.states_match() &&
+        !Converged(seen, core_))
+      return Guarantee::kConvergence;
+    const Guarantee of_commits = has_states_ || guarantees_.Declares(Guarantee::kCommitsConverge)
+                                     ? Guarantee::kCommitsConverge
+                                     : Guarantee::kConvergence;
+    if (compares_committed_ && catch_up_.behind().has_value() && is_due(of_commits))
+      return of_commits;
+    if (catch_up_.recovering().has_value() && is_due(Guarantee::kFinishesRecovery))
+      return Guarantee::kFinishesRecovery;
+    return std::nullopt;
+  }
+  // The time is up. Returns true if the run has waited for undeclared guarantees, and no other.
+  bool DropUndeclared(const Observation<P>& seen) {
+    if (!seen.clients_done || excuses_) return false;
+    bool has_dropped = false;
+    while (const std::optional<Guarantee> unmet = FindUnmet(seen)) {
+      if (guarantees_.Fails(*unmet)) return false;
+      has_dropped = true;
+    }
+    return has_dropped;
   }
 
   // When all else is first at rest, notes what the sessions of replicas have under way. That must
@@ -357,9 +404,6 @@ class Liveness {
              return item.kind == EffectKind::kReturn;
            });
   }
-  void GrantTime(Time now) {
-    deadline_ = std::max(deadline_, now + Duration(bound_.microseconds() / 2));
-  }
 
   // Whether the step changed the replica's configuration, or whether it leads or is recovering.
   static bool HasMoved(const Observation<P>& seen) {
@@ -373,7 +417,6 @@ class Liveness {
   void FindReplicas(const Observation<P>& seen) {
     up_ = seen.up;
     recovering_ = Recovering(seen.summaries, seen.up);
-    has_seen_recovering_ |= !recovering_.empty();
     core_ = ProgressingReplicas<P>(
         seen.cluster, NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up),
         recovering_, *seen.connectivity, seen.summaries);
@@ -436,7 +479,7 @@ class Liveness {
   InvariantInfo Missed(const Observation<P>& seen) const {
     if (!seen.clients_done) return kProgress;
     if (seen.now < last_change_ + calm_) return kStability;
-    return HasConverged(seen) ? kDuties : kConvergence;
+    return FindUnmet(seen).has_value() ? kConvergence : kDuties;
   }
 
   bool PromisesNothing(const Observation<P>& seen) {
@@ -469,7 +512,12 @@ class Liveness {
                       duty.node.ToString() + " still has to " + std::string(duty.what) + late,
                       std::move(details), {kind + (": " + std::string(duty.what))});
     }
-    if (!catch_up_.is_done()) details.push_back(catch_up_.Describe(seen.summaries));
+    if (const auto id = catch_up_.behind(); id.has_value() && compares_committed_) {
+      details.push_back(id->ToString() + " is still behind, with " +
+                        std::to_string(seen.summary(*id).committed) + " committed");
+    }
+    if (const auto id = catch_up_.recovering())
+      details.push_back(id->ToString() + " is still recovering");
     if constexpr (kHasSummary<P> && kHasDigest && !kHasLog<P>) {
       // A summary does not show what differs.
       for (const NodeId id : Converged(seen, core_) ? ReplicaSet() : core_)
@@ -506,7 +554,8 @@ class Liveness {
 
   Duration bound_;
   bool progress_demanded_ = false;
-  Guarantees guarantees_ = kGuaranteesOf<P>;
+  internal::GuaranteeWatch guarantees_;
+  bool checks_reports_ = true;
   std::optional<Time> healed_at_;
   Time deadline_;
   Duration patience_;                   // until a run that is promised nothing halts
@@ -526,8 +575,7 @@ class Liveness {
   bool excuses_ = false;   // the replicas need not converge
   bool compares_states_ = false;
   bool compares_committed_ = false;
-  bool has_seen_recovering_ = false;
-  bool has_states_ = false;  // all external nodes in core_ report their data
+  bool has_states_ = false;  // they can converge although `committed` does not
   internal::CatchUp catch_up_;
 
   bool watched_ = false;

@@ -92,12 +92,7 @@ class TraceSource final : public RunSource {
     if (choices_.then_random.has_value() || check().invariant == kScenarioName) return rechecked;
     rechecked.stale = WhyCheckIsOff(protocol(), check());
     if (!rechecked.stale.empty()) return rechecked;
-    rechecked.stale =
-        DoubtOlderFile(protocol(), check(), [this](Guarantee one) {
-          ReplayChoices stricter = choices_;
-          stricter.guarantees.Add(one);
-          return protocol().Replay(text_, stricter, {}).value_or(Replayed()).outcome.violation;
-        }).text;
+    rechecked.stale = DoubtAboutLimit(check());
     // A run that matches up to the violating step has met the same situation, and has survived it.
     if (rechecked.stale.empty() && made.different_step > 0 &&
         made.different_step < violating_step_) {

@@ -9,7 +9,6 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/scenarios/internal/layout_json.h"
-#include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
 namespace {
@@ -278,8 +277,7 @@ scenario::Scenario ScenarioRecorder::Finish(const RunOutcome& outcome) {
   scenario.byzantine = {settings.byzantine.replicas, settings.byzantine.twins, outcome.lies};
   scenario.saboteur = settings.sabotage;
   scenario.disable = spec_.disabled;
-  if (auto guarantees = internal::AsList(settings.guarantees); !guarantees.empty())
-    scenario.guarantees = std::move(guarantees);
+  scenario.guarantees = settings.stated_guarantees();
   scenario.knobs = spec_.knobs;
   scenario.disks = spec_.disks;
   std::stable_sort(steps_.begin(), steps_.end(),

@@ -13,7 +13,6 @@
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/internal/migrate.h"
 #include "stampede/sim/engine/event_queue.h"
-#include "stampede/sim/guarantee_table.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_options.h"
 
@@ -38,7 +37,8 @@ absl::StatusOr<TracedFailure> ReadTracedFailure(const Json& line) {
   TracedFailure failure;
   ObjectReader fields(line, "");
   fields.Get("violation", failure.violation);
-  internal::ReadGuaranteesAndLimits(fields, failure.guarantees, failure.limits);
+  fields.Get("guarantees", failure.guarantees);
+  internal::ReadLimits(fields, failure.limits);
   fields.Get("scenario", failure.scenario);
   if (auto status = fields.Finish(); !status.ok()) return status;
   return failure;
@@ -290,8 +290,8 @@ class TraceReader {
     if (!failure.ok()) return Keep(failure.status());
     trace_.violation = std::move(failure->violation);
     trace_.scenario = std::move(failure->scenario);
-    if (failure->guarantees.has_value())
-      trace_.spec.settings.guarantees = AsSet(*failure->guarantees);
+    for (const Guarantee one : failure->guarantees.value_or(std::vector<Guarantee>()))
+      trace_.spec.settings.guarantees.push_back(one);
   }
 
   void ReadStep(std::string_view line, const Json& json) {

@@ -196,8 +196,8 @@ void TraceWriter::OnHeal(const FaultState& lasting) {
 void TraceWriter::End(const RunOutcome& outcome, const std::string& scenario) {
   if (outcome.violation.has_value()) {
     Json line = {{"violation", ToJson(*outcome.violation)}};
-    internal::WriteGuaranteesAndLimits(outcome.guarantees,
-                                       internal::LimitsToStore(outcome.violation->invariant), line);
+    if (outcome.guarantees.has_value()) line["guarantees"] = ToJson(*outcome.guarantees);
+    internal::WriteLimits(internal::LimitsToStore(outcome.violation->invariant), line);
     if (!scenario.empty()) line["scenario"] = scenario;
     Write(JsonLine(line));
   }

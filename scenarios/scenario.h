@@ -19,6 +19,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/node_id.h"
+#include "stampede/core/sabotage.h"
 #include "stampede/core/time.h"
 #include "stampede/scenarios/condition.h"
 #include "stampede/scenarios/stored_limits.h"
@@ -29,7 +30,6 @@
 #include "stampede/sim/faults/patterns.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/run_options.h"
-#include "stampede/sim/sabotage.h"
 #include "stampede/sim/workload_choice.h"
 
 namespace stampede {
@@ -338,9 +338,9 @@ struct Scenario {
   ByzantineOptions byzantine = {};        // `replicas` includes its twins, unlike in the file
   std::optional<bool> stops_midway = {};  // see ChecksEnding()
   bool assumes_led_majority = false;      // see RunSettings
-  // Checked besides those that the protocol declares. For both, see RunOutcome::guarantees and
-  // LimitsToStore() on when a finding has them.
-  std::optional<std::vector<Guarantee>> guarantees = {};
+  // Besides the protocol's. For both, see RunOutcome::guarantees and LimitsToStore() on when a
+  // finding has them.
+  StatedGuarantees guarantees = {};
   std::optional<StoredLimits> limits = {};
   // `settle` and the end of the file do not wait for timed steps, faults or responses.
   bool ends_exactly = false;

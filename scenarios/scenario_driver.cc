@@ -11,7 +11,6 @@
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
 #include "stampede/sim/engine/event_queue.h"
-#include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
 namespace {
@@ -119,7 +118,8 @@ RunSettings SettingsOf(const scenario::Scenario& scenario) {
   settings.insist = !LooksAfterHealing(scenario);
   settings.insists_on_last = ChecksEnding(scenario);
   settings.assumes_led_majority = scenario.assumes_led_majority;
-  if (scenario.guarantees.has_value()) settings.guarantees = internal::AsSet(*scenario.guarantees);
+  settings.guarantees = scenario.guarantees.declared.List();
+  settings.waives = scenario.guarantees.waived.List();
   settings.fault_events = scenario.random.has_value() ? scenario.random->steps
                                                       : std::numeric_limits<std::uint64_t>::max();
   if (scenario.random.has_value()) settings.faults = scenario.random->faults;

@@ -1,8 +1,8 @@
 stampede_library(sim
   HEADERS
     command.h names.h node_slots.h observer.h run.h run_control.h run_options.h run_outcome.h
-    caveat_kind.h check_marks.h guarantee_table.h line_kind.h run_notes.h traits_of_runs.h
-    performance.h run_totals.h sabotage.h workload_choice.h world.h
+    caveat_kind.h check_marks.h line_kind.h run_notes.h traits_of_runs.h
+    performance.h run_totals.h workload_choice.h world.h
     adversaries/adversary.h adversaries/crash_points.h
     adversaries/exile_adversary.h adversaries/failover_adversary.h adversaries/fault_plan.h
     adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h adversaries/named_draws.h
@@ -17,7 +17,7 @@ stampede_library(sim
     byzantine/liar.h byzantine/options.h byzantine/rounds_adversary.h byzantine/steps.h
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
-    engine/count_runs.h post_recovery/idle_check.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h
+    engine/count_runs.h post_recovery/idle_check.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h post_recovery/roll_call.h
     engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
@@ -26,7 +26,7 @@ stampede_library(sim
     typed/network.h typed/node_disk.h typed/protocol_checks.h typed/protocol_nodes.h
     typed/protocol_options.h typed/record_size.h typed/saboteur.h typed/spoil.h typed/workload.h
   SOURCES
-    guarantee_table.cc names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
+    names.cc performance.cc run_notes.cc run_options.cc run_totals.cc workload_choice.cc
     adversaries/crash_points.cc adversaries/upgrades.cc adversaries/walks/walk_habits.cc adversaries/walks/walk_probes.cc
     adversaries/exile_adversary.cc adversaries/failover_adversary.cc adversaries/fault_plan.cc
     adversaries/group_view.cc adversaries/groups_adversary.cc adversaries/lasting_faults.cc
@@ -52,7 +52,7 @@ stampede_test(sim_test
   SOURCES
     barrier_test.cc byzantine/byzantine_test.cc engine/disk_test.cc faults/fault_choice_test.cc adversaries/lasting_faults_test.cc
     ordered_network_test.cc engine/parts_test.cc adversaries/planned_adversary_test.cc faults/tear_test.cc
-    adversaries/turns/fault_pairs_test.cc guarantee_table_test.cc
+    adversaries/turns/fault_pairs_test.cc post_recovery/roll_call_test.cc
     adversaries/strategy_test.cc faults/struck_test.cc typed/node_disk_test.cc typed/record_size_test.cc
     workload_test.cc world_test.cc
   DEPENDS

@@ -38,6 +38,14 @@ void RunNotes::Add(const RunNotes& other) {
   }
 }
 
+Guarantees RunNotes::UndeclaredViolations() const {
+  Guarantees violated;
+  for (const RunNote& note : Of(CaveatKind::kUndeclaredViolation)) {
+    if (const auto one = ParseEnum<Guarantee>(note.subject)) violated.Add(*one);
+  }
+  return violated;
+}
+
 std::span<const RunNote> RunNotes::Of(CaveatKind kind) const {
   const auto has_kind = [kind](const RunNote& note) { return note.kind == EnumName(kind); };
   const auto first = std::ranges::find_if(all, has_kind);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
+#include "stampede/core/reports/guarantees.h"
 
 namespace stampede::internal {
 
@@ -40,6 +41,7 @@ struct RunNotes {
   void Add(const RunNotes& other);
   std::span<const RunNote> Of(CaveatKind kind) const;
   bool Has(CaveatKind kind) const { return !Of(kind).empty(); }
+  Guarantees UndeclaredViolations() const;
 };
 
 // Why a violation is not blamed on the code under test.

@@ -13,10 +13,10 @@
 #include "stampede/core/aim.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/sabotage.h"
 #include "stampede/core/time.h"
 #include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/faults/fault_choice.h"
-#include "stampede/sim/sabotage.h"
 #include "stampede/sim/workload_choice.h"
 
 namespace stampede {
@@ -115,14 +115,19 @@ struct RunSettings {
   // See sim/post_recovery/idle_check.h: how long the faults outlast the clients. 0: no such check.
   Duration idle_faults;
   bool assumes_led_majority = false;  // see Connectivity. No file has it
-  // Checked besides those that the protocol declares. A trace has them beside its violation.
-  Guarantees guarantees = {};
-  STAMPEDE_LEFT_OUT(assumes_led_majority, guarantees)
+  // Declared and waived besides those that the protocol names.
+  std::vector<Guarantee> guarantees = {};
+  std::vector<Guarantee> waives = {};
+  STAMPEDE_LEFT_OUT(assumes_led_majority)
   STAMPEDE_FIELDS(RunSettings, network, workload, entropy_salt, clock_offset_max, window,
                   disk_latency, fault_events, liveness_bound, manual_timers, faults,
                   demand_progress, sabotage, insist, calm_events, guess_roles, served, insist_alike,
                   aims, version, last_version, insist_on_key, exam, byzantine, insists_on_last,
-                  idle_faults)
+                  idle_faults, guarantees, waives)
+
+  StatedGuarantees stated_guarantees() const {
+    return {Guarantees::Of(guarantees), Guarantees::Of(waives)};
+  }
 };
 
 // Returns an error if the settings or the numbers of replicas and clients are invalid.

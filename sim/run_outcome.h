@@ -46,13 +46,15 @@ struct RunOutcome {
   internal::RunNotes notes = {};
   std::vector<MessageLie> lies = {};             // that have changed a message
   std::vector<std::string> unknown_fields = {};  // that stated lies name: "Vote.view"
-  // The guarantees behind the violated check that were on. Not set if no guarantee bears on that
-  // invariant, or if an earlier release has stored the outcome.
+  // The declared guarantees that `violation` rests on, so that a stored finding can keep them.
   std::optional<std::vector<Guarantee>> guarantees = {};
   STAMPEDE_FIELDS(RunOutcome, seed, steps, fingerprint, end, ending, violation, undecided, notes,
                   lies, unknown_fields, guarantees)
 
   bool halted() const { return ending == Ending::kHalted; }
+  // The guarantees that the run violated, and that are neither declared nor waived. Such a run has
+  // gone on, and has not passed.
+  Guarantees undeclared() const { return notes.UndeclaredViolations(); }
 };
 
 // Violation names. In a livelock virtual time stands still. In a storm time passes, but the run

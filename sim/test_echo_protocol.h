@@ -69,7 +69,7 @@ struct Echo {
     STAMPEDE_FIELDS(Client, waiting_for, incarnation)
   };
 
-  static FaultBudget Budget(const Cluster<Echo>&) { return {.crashes = 1}; }
+  static FaultBudget Budget(const Cluster<Echo>&) { return {.crashes = 1, .restarts = false}; }
   static bool WithinFaultModel(const Cluster<Echo>&, std::span<const Replica>,
                                const ReplicaLosses& losses) {
     return losses.crashed.size() <= 1;

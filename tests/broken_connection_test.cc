@@ -31,7 +31,7 @@ struct Streams {
   using Now = StepContext<Streams>;
   using Out = Effects<Streams>;
 
-  static FaultBudget Budget(const Cluster<Streams>&) { return {.restarts = true}; }
+  static FaultBudget Budget(const Cluster<Streams>&) { return {.crashes = 0, .restarts = true}; }
 
   static void OnStart(const Now&, Replica&, const Boot<Streams>&, Out& out) {
     out.SetTimer(Timer::kNext, Milliseconds(1));

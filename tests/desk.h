@@ -80,7 +80,7 @@ struct Desk {
                                  std::uint64_t index) {
     return index / 3;
   }
-  static FaultBudget Budget(const Cluster<Desk>&) { return {.restarts = true}; }
+  static FaultBudget Budget(const Cluster<Desk>&) { return {.crashes = 0, .restarts = true}; }
   static std::string_view NeedsDurations(const Cluster<Desk>& cluster) {
     return cluster.config.needs_time ? "leases" : "";
   }

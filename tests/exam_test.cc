@@ -44,7 +44,7 @@ struct Register : harness::WithWorkload<Register> {
   using Now = StepContext<Register>;
   using Out = Effects<Register>;
 
-  static FaultBudget Budget(const Cluster<Register>&) { return {.restarts = true}; }
+  static FaultBudget Budget(const Cluster<Register>&) { return {.crashes = 0, .restarts = true}; }
   static ReplicaSet CanProgress(const Cluster<Register>&, ReplicaSet, const Connectivity&) {
     return {};
   }

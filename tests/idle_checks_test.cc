@@ -50,7 +50,7 @@ struct Lamps {
   static ReplicaSummary Summarize(const stampede::Context<Lamps>&, const Replica&) {
     return {.serving = true};
   }
-  static FaultBudget Budget(const Cluster<Lamps>&) { return {.restarts = true}; }
+  static FaultBudget Budget(const Cluster<Lamps>&) { return {.crashes = 0, .restarts = true}; }
 
   struct LitWhenHealed {
     static constexpr InvariantInfo kInfo = {"lit", "after healing a running lamp is lit"};

@@ -49,7 +49,7 @@ struct Alarms {
   using Context = StepContext<Alarms>;
 
   static FaultBudget Budget(const Cluster<Alarms>&) {
-    return {.restarts = true, .clocks = {.drift_per_million = 0}};
+    return {.crashes = 0, .restarts = true, .clocks = {.drift_per_million = 0}};
   }
   static void OnStart(const Context& context, Replica& self, const Boot<Alarms>& boot,
                       Effects<Alarms>& out) {

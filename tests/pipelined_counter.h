@@ -76,7 +76,9 @@ struct PipelinedCounter {
   };
   using Result = std::string;
 
-  static FaultBudget Budget(const Cluster<PipelinedCounter>&) { return {}; }
+  static FaultBudget Budget(const Cluster<PipelinedCounter>&) {
+    return {.crashes = 0, .restarts = false};
+  }
   static Operation DrawOperation(const Cluster<PipelinedCounter>&, std::uint64_t key,
                                  std::uint16_t client, std::uint64_t index) {
     return {1 + static_cast<std::int64_t>(Draw(key, index * 8 + client) % 1'000)};

@@ -123,7 +123,7 @@ struct Journal {
   }
 };
 using OnS3 = Journal<StoreKind::kS3>;
-using OnDefaultStore = Journal<StoreKind::kConsistent>;
+using OnConsistentStore = Journal<StoreKind::kConsistent>;
 
 TEST(StoreFaults, EachDefectIsFoundAndShrunk) {
   for (const auto& [defect, cause] : {std::pair("overwrites-cursor", "a cursor never goes back"),
@@ -141,14 +141,14 @@ TEST(StoreFaults, TheFixedJournalMeetsThemAndPasses) {
   EXPECT_REACHES(OnS3, "store-short-pages,store-empty-pages,store-conflicts", {.runs = 200});
 }
 
-TEST(StoreFaults, ThoseOfS3AreOffByDefaultAndTheSummarySaysSo) {
+TEST(StoreFaults, ThoseOfS3AreOnByDefaultAndAFindingNamesTheLineThatStopsThem) {
+  static_assert(ObjectStoreRole().store == StoreKind::kS3);
   for (const char* defect : {"stops-at-short-page", "stops-at-empty-page", "ignores-conflict"}) {
-    const auto hunt = Hunt<OnDefaultStore>({.runs = 50, .choices = {.defect = defect}});
-    ASSERT_TRUE(hunt.ok() && hunt->survived()) << ShowHunt(hunt);
-    EXPECT_THAT(hunt->warnings,
-                HasSubstr("are off: store-short-pages, store-empty-pages, store-conflicts"));
+    EXPECT_THAT(ShowHunt(Hunt<OnS3>({.runs = 2'000, .choices = {.defect = defect}})),
+                HasSubstr("StoreKind::kConsistent"));
+    const auto hunt = Hunt<OnConsistentStore>({.runs = 50, .choices = {.defect = defect}});
+    EXPECT_TRUE(hunt.ok() && hunt->survived()) << ShowHunt(hunt);
   }
-  EXPECT_THAT(Hunt<OnS3>({.runs = 1})->warnings, Not(HasSubstr("are off: store")));
 }
 
 testing::AssertionResult Plays(const std::string& keys, const std::string& steps) {

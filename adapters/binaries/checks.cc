@@ -32,7 +32,10 @@ class ChecksWithDrivers : public ChecksOfAnswers {
  public:
   void Start(const Cluster<Binaries>& cluster, const LivenessDemand& demand) {
     ChecksOfAnswers::Start(cluster, demand);
-    of_draw_.reset();
+    own_.reset();
+    guarantees_ = demand.WatchOf<Binaries>();
+    lost_ = {};
+    is_closing_ = false;
     owing_.clear();
     back_ = {};
     healed_at_.reset();
@@ -40,9 +43,11 @@ class ChecksWithDrivers : public ChecksOfAnswers {
   }
   bool CheckAfterStep(const Observation<Binaries>& seen) {
     if (const auto& failure = seen.cluster.config.session.get().of_draw) {
-      of_draw_ = Violated({failure->name, ""}, seen, failure->summary, failure->details);
+      own_ = Violated({failure->name, ""}, seen, failure->summary, failure->details);
       return false;
     }
+    Startup& run = *seen.cluster.config.startup.get();
+    if (seen.healed) NoteLosses(seen, run);
     if (!ChecksOfAnswers::CheckAfterStep(seen)) return false;
     const Node* const node =
         (seen.node.is_client() ? seen.client().node : seen.replica().node).get();
@@ -52,7 +57,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
       owing_.erase(seen.node);
     std::erase_if(owing_, [&](NodeId one) { return !one.is_client() && !seen.up.Contains(one); });
     if (!seen.healed) return true;
-    Startup& run = *seen.cluster.config.startup.get();
+    if (!AreReadyAgain(seen, run)) return false;
     const bool is_calm = seen.connectivity->whole() && !seen.connectivity->anything_lasts();
     run.do_faults_last = !is_calm;
     const bool is_due = !ThePlan().drivers.empty() || seen.cluster.config.strikes_start;
@@ -82,14 +87,60 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     return true;
   }
   const Violation& violation() const {
-    return of_draw_.has_value() ? *of_draw_ : ChecksOfAnswers::violation();
+    return own_.has_value() ? *own_ : ChecksOfAnswers::violation();
   }
   bool settled() const { return ChecksOfAnswers::settled() && !waits_; }
 
+  // Whatever else goes wrong would also do so if the server came back late, so only a failure to
+  // recover needs its loss.
+  bool HaltsInstead(Violation& violation) {
+    if (lost_.empty()) return false;
+    const bool is_of_recovery =
+        stampede::IsOfLiveness(violation.invariant) || violation.invariant == kStormName ||
+        (is_closing_ && violation.node.is_client() && violation.kind == internal::kAssertionKind);
+    if (is_of_recovery && !guarantees_.Fails(Guarantee::kSurvivesCrashes)) return true;
+    violation.details.push_back(
+        Show(lost_) + R"( will never run again. "crashes": 0 in "faults" turns that off)");
+    return false;
+  }
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const {
+    ChecksOfAnswers::AddGuaranteeUse(use);
+    guarantees_.AddTo(use);
+  }
+
  private:
-  std::optional<Violation> of_draw_;
-  std::set<NodeId> owing_;  // they have failures that no step has reported
-  ReplicaSet back_;         // they have taken a step since healing
+  // Only those that the cluster file has not asked for.
+  void NoteLosses(const Observation<Binaries>& seen, const Startup& run) {
+    if (ThePlan().roles_that_lose_minority.empty()) return;
+    const Connectivity& links = *seen.connectivity;
+    lost_ = seen.all_replicas() - links.running();
+    for (const NodeId id : links.running()) {
+      if (links.InTouchWith(id) != links.running() || run.damaged.Contains(id)) lost_.Add(id);
+    }
+    is_closing_ = run.closing != Startup::Closing::kNotYet;
+    if (!lost_.empty()) guarantees_.NoteChecked(Guarantee::kSurvivesCrashes);
+  }
+
+  // A server may need its peers to get ready.
+  bool AreReadyAgain(const Observation<Binaries>& seen, const Startup& run) {
+    constexpr Guarantee kReady = Guarantee::kReadyAfterRestart;
+    if (!run.restarting.empty()) guarantees_.NoteChecked(kReady);
+    if (run.not_ready.empty() || seen.up != seen.all_replicas() || halted() ||
+        !Demands(kProgressName) || !guarantees_.Fails(kReady))
+      return true;
+    const auto& [node, why] = *run.not_ready.begin();
+    own_ = Violated({kProgressName, ""}, seen, "a server is not ready again after its restart",
+                    {"40 timeouts after the faults healed, " + why},
+                    {std::string(EnumName(kReady)), {node}});
+    return false;
+  }
+
+  std::optional<Violation> own_;
+  internal::GuaranteeWatch guarantees_;
+  ReplicaSet lost_;
+  bool is_closing_ = false;  // the last drivers are due
+  std::set<NodeId> owing_;   // they have failures that no step has reported
+  ReplicaSet back_;          // they have taken a step since healing
   std::optional<Time> healed_at_;
   bool waits_ = false;
 };

@@ -529,7 +529,8 @@ absl::StatusOr<ClusterPlan> PlanCluster(const std::string& text, const std::stri
   // The checks take a node that is fenced for one that runs.
   if (std::ranges::any_of(plan.actions,
                           [](const ActionPlan& one) { return !one.fences.empty(); }) &&
-      (keys.faults.crashes > 0 || plan.majority_progresses || HasFinalReads(plan.workload)))
+      (keys.faults.crashes.value_or(0) > 0 || plan.majority_progresses ||
+       HasFinalReads(plan.workload)))
     return Wrong(
         "actions",
         R"(with "fences" no other node may be lost ("crashes", "progress"), and "promise" cannot be eventual)");

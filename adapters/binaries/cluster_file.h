@@ -97,6 +97,9 @@ struct ClusterPlan {
   harness::WorkloadSpec workload;
   hosted::FileSystemKind file_system{};
   FaultBudget budget;
+  // The servers of each role, if the file does not say how many may crash: a minority of each may.
+  std::vector<ReplicaSet> roles_that_lose_minority;
+  StatedGuarantees guarantees;
   Versions versions;
   FaultChoice faults;
   std::vector<SparedFaults> spared;       // by server

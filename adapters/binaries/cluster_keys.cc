@@ -68,8 +68,12 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
   }
   if (nodes == 0 || nodes > kMostReplicas)
     return Wrong("roles", "there must be 1 to 64 nodes in total");
-  if (keys.faults.crashes >= nodes)
+  if (keys.faults.crashes.value_or(0) >= nodes)
     return Wrong("faults/crashes", "must be less than the number of nodes");
+  if (const std::string why =
+          FindContradiction({Guarantees::Of(keys.guarantees), Guarantees::Of(keys.waives)});
+      !why.empty())
+    return Wrong("guarantees", why);
   if (keys.faults.rots > nodes) return Wrong("faults/rots", "must not exceed the number of nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
     return Wrong("hazards/descriptors", "must be from 8 to 1048576");
@@ -109,7 +113,7 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
   for (const RoleKeys& role : keys.roles) {
     const std::string key = absl::StrCat("roles/", &role - keys.roles.data(), "/faults");
     for (const FaultKind kind : role.faults.only.value_or(std::vector<FaultKind>())) {
-      if (kind == FaultKind::kCrash && keys.faults.crashes == 0)
+      if (kind == FaultKind::kCrash && keys.faults.crashes.value_or(0) == 0)
         return Wrong(
             key,
             R"(a "crash" is permanent, and needs "crashes" in the cluster's "faults". Did you mean "kill" or "restart"?)");
@@ -161,6 +165,12 @@ absl::StatusOr<ClusterKeys> ReadKeys(Json& json) {
   if (const absl::Status status = FromJson(plain, keys); !status.ok()) return status;
   if (has_folder) keys.folder_of_drivers = json["drivers"].get<std::string>() + "/";
   if (const absl::Status status = CheckKeys(keys); !status.ok()) return status;
+  for (RoleKeys& role : keys.roles) {
+    if (role.command.empty()) continue;
+    const auto off = keys.faults.off_for.find(std::filesystem::path(role.command[0]).filename());
+    if (off != keys.faults.off_for.end())
+      role.faults.off.insert(role.faults.off.end(), off->second.begin(), off->second.end());
+  }
   return keys;
 }
 

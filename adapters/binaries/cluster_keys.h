@@ -64,17 +64,18 @@ struct ActionKeys {
 };
 
 struct FaultKeys {
-  std::uint8_t crashes = 0;
+  std::optional<std::uint8_t> crashes;  // none: the guarantee survives-crashes
   bool restarts = true;
   bool power_failures = true;
   bool wipes = false;
   ClockBounds clocks;
   std::vector<FaultKind> off;
+  std::map<std::string, std::vector<FaultKind>> off_for;  // by the file name of a role's program
   bool rollbacks = false;
   bool at_start = false;
   std::uint8_t rots = 0;
   STAMPEDE_FIELDS(FaultKeys, crashes, restarts, power_failures, wipes, clocks, off, rollbacks,
-                  at_start, rots)
+                  at_start, rots, off_for)
 };
 
 enum class ProgressKey : std::uint8_t { kWholeNetwork, kConnectedMajority };
@@ -93,6 +94,8 @@ struct ClusterKeys {
   std::optional<harness::Promise> promise;
   bool repeats_values = false;
   bool all_serve_reads = false;
+  std::vector<Guarantee> guarantees;
+  std::vector<Guarantee> waives;
   Duration lease;
   FaultKeys faults;
   ProgressKey progress{};
@@ -109,7 +112,8 @@ struct ClusterKeys {
   std::string folder_of_drivers;  // if `drivers` is a string
   STAMPEDE_FIELDS(ClusterKeys, version, name, timeout, roles, setup, client, workload, promise,
                   repeats_values, all_serve_reads, lease, faults, progress, file_system, hazards,
-                  paths, processors, date, optional_calls, actions, drivers, marks, model)
+                  paths, processors, date, optional_calls, actions, drivers, marks, model,
+                  guarantees, waives)
   STAMPEDE_LEFT_OUT(folder_of_drivers)
 };
 

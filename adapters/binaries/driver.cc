@@ -140,6 +140,7 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
       !status.ok())
     return status;
   kFactsOf<Binaries> = FactsOf(ThePlan() = *std::move(plan));
+  kGuaranteesOf<Binaries> = ThePlan().guarantees;
 
   internal::ProtocolTable table;
   table.name = table.title = ThePlan().name;

@@ -74,8 +74,13 @@ std::string DescribeRole(const RoleKeys& role) {
 // Clients start slowly, and seldom crash in ways that matter to a server.
 void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
   const FaultKeys& faults = keys.faults;
-  plan.budget = {faults.crashes,           faults.restarts, faults.wipes,
-                 /*client_crashes=*/false, faults.clocks,   faults.rots};
+  plan.budget = {faults.crashes.value_or(0), faults.restarts, faults.wipes,
+                 /*client_crashes=*/false,   faults.clocks,   faults.rots};
+  plan.guarantees = {Guarantees::Of(keys.guarantees), Guarantees::Of(keys.waives)};
+  // The checks cannot tell a node that is fenced from one that is lost.
+  const bool loses_minority =
+      !faults.crashes.has_value() && !plan.guarantees.waived.Has(Guarantee::kSurvivesCrashes) &&
+      std::ranges::all_of(keys.actions, &std::string::empty, &ActionKeys::fences);
   plan.strikes_start = faults.at_start;
   plan.faults.SwitchOff(WithLastingForms(faults.off));
   // A slow leader keeps its followers, and may answer later than the client's library ever waits.
@@ -87,7 +92,13 @@ void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
     plan.faults.SwitchOff({FaultKind::kLastingStop, FaultKind::kLastingHungDisk});
   }
   for (const RoleKeys& role : keys.roles) {
+    const std::size_t first = plan.spared.size();
     plan.spared.insert(plan.spared.end(), role.count, SparedBy(role.faults));
+    if (loses_minority && role.count >= 3 && !plan.spared.back().Has(FaultKind::kCrash)) {
+      plan.roles_that_lose_minority.push_back(ReplicaSet::First(plan.spared.size()) -
+                                              ReplicaSet::First(first));
+      plan.budget.crashes += (role.count - 1) / 2;
+    }
     if (role.faults != RoleFaultKeys()) plan.spared_roles.push_back(DescribeRole(role));
   }
 }

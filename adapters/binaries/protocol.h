@@ -55,10 +55,11 @@ struct Startup : kernel::RunRecord {
   bool is_set_up = false;  // the first driver has ended too
   bool is_healed = false;
   bool do_faults_last = false;
-  bool is_calm = false;                   // healed, no fault lasts, and all servers are back
-  ReplicaSet restarting;                  // not yet ready again
-  Duration quiet_period;                  // the longest that a program has asked for
-  std::map<std::size_t, Action> actions;  // by their places in the plan
+  bool is_calm = false;                     // healed, no fault lasts, and all servers are back
+  ReplicaSet restarting;                    // not yet ready again
+  std::map<NodeId, std::string> not_ready;  // long after healing: the host, and what it lacks
+  Duration quiet_period;                    // the longest that a program has asked for
+  std::map<std::size_t, Action> actions;    // by their places in the plan
   ReplicaSet fenced;
   ReplicaSet damaged;  // a fault has changed what they had synced
   Closing closing{};
@@ -267,7 +268,11 @@ struct Binaries {
     for (const NodeId id : ReplicaSet::First(replicas.size())) {
       if (replicas[id.index()].is_damaged) lost.Add(id);
     }
-    return lost.size() <= Budget(cluster).crashes;
+    ReplicaSet others = ThePlan().roles_that_lose_minority.empty() ? ReplicaSet() : lost;
+    for (const ReplicaSet role : ThePlan().roles_that_lose_minority) {
+      if (2 * (lost & role).size() < role.size()) others = others - role;
+    }
+    return others.empty() && lost.size() <= Budget(cluster).crashes;
   }
   static ReplicaSet CanProgress(const Cluster<Binaries>& cluster, ReplicaSet members,
                                 const Connectivity& connectivity) {
@@ -279,9 +284,12 @@ struct Binaries {
 
 }  // namespace stampede::binaries
 
-// For other protocols this is a constant. NewDriver() fills it in.
+// For other protocols these are constants. NewDriver() fills them in.
+// NOLINTBEGIN(readability-identifier-naming)
 template <>
-// NOLINTNEXTLINE(readability-identifier-naming)
 inline stampede::ProtocolFacts stampede::kFactsOf<stampede::binaries::Binaries> = {};
+template <>
+inline stampede::StatedGuarantees stampede::kGuaranteesOf<stampede::binaries::Binaries> = {};
+// NOLINTEND(readability-identifier-naming)
 
 #endif  // STAMPEDE_BINARIES_PROTOCOL_H_

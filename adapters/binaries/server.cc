@@ -110,7 +110,7 @@ class Server final : public Node {
            (plan_.probe.has_value() && !startup().ready.Contains(host_.node()));
   }
 
-  // That is no violation, since a server may print its line only at its first start.
+  // For the guarantee ready-after-restart. A server may print its line only at its first start.
   void WatchRestart() {
     constexpr int kTimeoutsToRestart = 40;
     const LocalTime now = host_.env().Now();
@@ -121,7 +121,7 @@ class Server final : public Node {
     has_given_up_ = !why.empty() && now - *watched_since_ > Timeouts(kTimeoutsToRestart);
     if (why.empty() || has_given_up_) startup().restarting.Remove(host_.node());
     if (has_given_up_ && !startup().do_faults_last)
-      startup().notes.Note(CaveatKind::kNotReady, plan_.host + " " + why);
+      startup().not_ready[host_.node()] = plan_.host + " " + why;
   }
 
   // What it has yet to do in order to be ready, apart from the command; "" if nothing.

@@ -1,8 +1,5 @@
-// The invariants of a protocol that has a workload of the harness:
-//
-//   template <> struct stampede::InvariantsOf<P> {
-//     using Type = harness::Checks<P, YourOwn, ...>;
-//   };
+// The checks of a workload. A protocol that declares one has them, beside any invariants of its
+// own.
 //
 // P's Operation and Result are the harness's, and P::Harness() names the workload (workload.h). The
 // checks read two members of P::Client if it has them, as WorkloadClient (final_reads.h) does:
@@ -11,6 +8,7 @@
 #define STAMPEDE_HARNESS_CHECKS_H_
 
 #include <algorithm>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -35,15 +33,9 @@ namespace harness {
 
 inline constexpr std::string_view kUnitOfFinalReads = "final reads";
 
-// With transactions, a setting `Promise isolation` in P::Config replaces the promise of the
-// workload, so that a hunt can ask for another level.
 template <class P>
-WorkloadSpec WorkloadOf([[maybe_unused]] const Cluster<P>& cluster) {
-  WorkloadSpec workload = P::Harness();
-  if constexpr (requires { workload.promise = cluster.config.isolation; }) {
-    if (HasTransactions(workload.kind)) workload.promise = cluster.config.isolation;
-  }
-  return workload;
+WorkloadSpec WorkloadOf(const Cluster<P>& cluster) {
+  return WithSettings(P::Harness(), cluster.config);
 }
 
 // One check as an invariant. Use it through Checks.
@@ -68,13 +60,17 @@ class Judged {
   static constexpr AsksIfApplies kAsks = {};
 
   void Start(const Cluster<P>& cluster) {
-    judge_.Start(WorkloadOf(cluster), kCheck);
+    judge_.Start(WorkloadOf(cluster), kCheck, guarantees_);
     applies_ = kAsks;
     taken_ = 0;
     beside_history_ = 0;
-    is_promised_.reset();
+    core_.reset();
   }
-  void SetDemand(const LivenessDemand& demand) { bound_ = demand.bound; }
+  void SetDemand(const LivenessDemand& demand) {
+    bound_ = demand.bound;
+    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
+  }
+  void AddGuaranteeUse(internal::GuaranteeUse& use) const { judge_.AddGuaranteeUse(use); }
 
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
     return applies_ && (seen.node.is_client() || (kConverges && seen.healed));
@@ -134,24 +130,46 @@ class Judged {
     return judge_.Abandon(call, at);
   }
 
-  // What a node has acknowledged cannot cross a lasting cut, and gossip need not outlast a loss
-  // that never ends.
+  // Only the replicas that must make progress must converge. The fault model counts the others as
+  // crashed, so it also says that no acknowledged write is at them alone. Gossip need not outlast a
+  // loss of messages that never ends.
+  static ReplicaSet CoreOf(const Observation<P>& seen) {
+    const Connectivity& links = *seen.connectivity;
+    const ReplicaSet recovering = Recovering(seen.summaries, seen.up);
+    const ReplicaSet core =
+        links.whole() ? links.running()
+                      : ProgressingReplicas<P>(
+                            seen.cluster,
+                            NewestMembers<P>(seen.cluster, seen.replicas, seen.summaries, seen.up),
+                            recovering, links, seen.summaries);
+    // A final read takes an element out of a queue, even if its reply never arrives.
+    if (links.loses() || (P::Harness().kind == WorkloadKind::kQueue && !ClientsReachAll(seen)))
+      return {};
+    return PromisesProgress<P>(seen.cluster, seen.replicas, core, recovering, links, seen.reports())
+               ? core
+               : ReplicaSet();
+  }
+  static bool ClientsReachAll(const Observation<P>& seen) {
+    const Connectivity& links = *seen.connectivity;
+    for (std::uint16_t client = 0; client < seen.cluster.clients; ++client) {
+      if (links.InTouchWith(NodeId::Client(client)) != links.running()) return false;
+    }
+    return true;
+  }
   Healed HealedOf(const Observation<P>& seen) {
     const Connectivity& links = *seen.connectivity;
-    if (!is_promised_.has_value() || seen.node.is_client()) {
-      is_promised_ =
-          links.whole() && !links.loses() &&
-          PromisesProgress<P>(seen.cluster, seen.replicas, links.running(),
-                              Recovering(seen.summaries, seen.up), links, seen.reports());
-    }
+    if (!core_.has_value() || seen.node.is_client()) core_ = CoreOf(seen);
     std::optional<Duration> rest;
     if constexpr (requires { P::RestAfterLoad(seen.cluster); })
       rest = P::RestAfterLoad(seen.cluster);
     // A clock may go on at half its speed. Liveness doubles its bound too.
     return {.bound = links.anything_lasts() ? bound_ * 2 : bound_,
-            .is_promised = *is_promised_,
+            .is_promised = !core_->empty(),
             .is_calm = seen.clients_done && (links.running() - seen.up).empty(),
-            .lost = seen.all_replicas() - links.running(),
+            .lost = seen.all_replicas() - *core_,
+            .unreachable = seen.node.is_client() && !links.whole()
+                               ? links.running() - links.InTouchWith(seen.node)
+                               : ReplicaSet(),
             .timeout = TimeoutOf<P>(seen.cluster),
             .exam = seen.world == nullptr ? internal::ExamStage() : seen.world->exam(),
             .rest = rest};
@@ -162,11 +180,12 @@ class Judged {
   std::size_t taken_ = 0;             // events of the clients' history that the judge has
   std::uint64_t beside_history_ = 0;  // a hash of which operations have failed for certain
   Duration bound_ = kLeastLivenessBound;
-  std::optional<bool> is_promised_;
+  StatedGuarantees guarantees_;
+  std::optional<ReplicaSet> core_;  // the replicas that must converge
 
  public:
   STAMPEDE_FIELDS(Judged, beside_history_)
-  STAMPEDE_LEFT_OUT(judge_, applies_, taken_, bound_, is_promised_)
+  STAMPEDE_LEFT_OUT(judge_, applies_, taken_, bound_, guarantees_, core_)
 };
 
 template <class P, class... Is>
@@ -277,25 +296,26 @@ concept KeepsCells = requires {
   requires std::bool_constant<HasCells(P::Harness().kind)>::value;
 };
 
-template <class Set>
-inline constexpr bool kHasOnlyJudges = false;
 template <class P>
-inline constexpr bool kHasOnlyJudges<Checks<P>> = true;
+concept HasWorkload = requires {
+  { P::Harness() } -> std::convertible_to<WorkloadSpec>;
+};
 
 }  // namespace harness
-
-// A protocol with parts inherits Checks<Own> from the struct that it composes.
-template <NamesInvariants P>
-requires harness::kHasOnlyJudges<typename P::Invariants>
-struct InvariantsOf<P> {
-  using Type = harness::Checks<P>;
-};
 
 // Gives hunts their second opinion, and --history.
 template <harness::KeepsCells P>
 struct HistoryOf<P> : harness::HistoryOfCells {};
 
 namespace internal {
+
+template <harness::HasWorkload P, class... Is>
+struct SetOfList<P, InvariantList<Is...>> {
+  using Type = harness::Checks<P, Is...>;
+};
+// `Named` is not P if a protocol with parts inherits the set from the struct that it composes.
+template <class P, class Named, class... Own>
+struct Completed<P, harness::Checks<Named, Own...>> : Completed<P, InvariantSet<P, Own...>> {};
 
 // An exhaustive search has no final reads to wait for, and treats Checks as the set that it is.
 template <class P, class Checks>

@@ -96,8 +96,11 @@ Move ClientState::Invoke(const ClientSettings& settings, OperationNumber operati
   waits = true;
   reads = reads_only;
   refused = {};
-  if (!settings.servers.Contains(asked) ||
-      (settings.asks == Asks::kInRounds && Chance(entropy, kMillion / 4))) {
+  if (awaited.has_value() && !settings.servers.Contains(*awaited)) awaited.reset();
+  if (awaited.has_value()) {
+    asked = *awaited;
+  } else if (!settings.servers.Contains(asked) ||
+             (settings.asks == Asks::kInRounds && Chance(entropy, kMillion / 4))) {
     const auto size = static_cast<std::uint64_t>(settings.servers.size());
     for (std::uint64_t i = Below(Draw(entropy, 1), size); i < size; ++i)
       TurnToNext(settings, *this);
@@ -106,6 +109,7 @@ Move ClientState::Invoke(const ClientSettings& settings, OperationNumber operati
 }
 
 Move ClientState::Answered(NodeId from) {
+  if (awaited == from) awaited.reset();
   answered = asked = from;
   timeouts = 0;
   return EndOperation(*this, Move::End::kAnswered);
@@ -113,6 +117,7 @@ Move ClientState::Answered(NodeId from) {
 
 Move ClientState::Missed(const ClientSettings& settings, NodeId from, bool is_in_doubt,
                          std::optional<NodeId> hint) {
+  if (awaited == from && !is_in_doubt) awaited.reset();
   if (is_in_doubt && !MayRepeat(settings, *this)) return GiveUpAndTurn(settings, *this, hint);
   switch (settings.asks) {
     case Asks::kLastOrAll: return {};  // its timer asks all

@@ -91,6 +91,9 @@ struct ClientState {
   std::optional<NodeId> answered;  // last, unless a timeout has followed
   // A finding leaves out the changes of a client's state that has this field.
   bool built_in = true;
+  // The post-recovery check sets it. Operations begin with this node, until it has responded.
+  std::optional<NodeId> awaited;
+  STAMPEDE_LEFT_OUT(awaited)
   STAMPEDE_FIELDS(ClientState, number, waits, reads, pauses, failed, timeouts, asked, refused,
                   answered, built_in)
 };

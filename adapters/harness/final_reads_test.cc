@@ -66,7 +66,7 @@ struct Gossip {
     return DrawOperationOf(chosen.kind, key, cluster.clients, client, index);
   }
   static bool ReadsOnly(const Operation& operation) { return operation.ReadsOnly(); }
-  static FaultBudget Budget(const Cluster<Gossip>&) { return {.restarts = true}; }
+  static FaultBudget Budget(const Cluster<Gossip>&) { return {.crashes = 0, .restarts = true}; }
   static ReplicaSet CanProgress(const Cluster<Gossip>&, ReplicaSet, const Connectivity&) {
     return {};
   }
@@ -274,7 +274,7 @@ bool FindsLostElement(std::uint32_t first_reply) {
   judge.Invoke(call, {}, {.type = OperationType::kEnqueue, .value = 7});
   judge.Answer(call, {}, {});
   std::map<NodeId, FinalReads> clients = {{NodeId::Client(0), {}}, {NodeId::Client(1), {}}};
-  for (Moment at; at.step < 60; ++at.step, at.now = at.now + Seconds(1)) {
+  for (Moment at; at.step < 100; ++at.step, at.now = at.now + Seconds(1)) {
     judge.Heal(at, {.bound = Seconds(30), .is_promised = true, .is_calm = true});
     for (auto& [client, reads] : clients) {
       if (reads.open.has_value()) {
@@ -338,7 +338,7 @@ TEST(FinalReads, OfAPartGetTheirTimeAndAreCounted) {
   EXPECT_GT(correct.final_reads, 0);
   EXPECT_THAT(Hunt<GossipAsPart>({Kind::kBroadcast}, Flaw::kDropsOdd, 60).violation,
               StartsWith("gossip.convergence"));
-  EXPECT_TRUE(InvariantsOf<GossipAsPart>::Type().Disable("gossip.convergence"));
+  EXPECT_TRUE(stampede::internal::ChecksOf<GossipAsPart>::Type().Disable("gossip.convergence"));
   skips_repeats = false;
 }
 

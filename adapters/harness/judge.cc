@@ -33,7 +33,8 @@ std::unique_ptr<Rule> NewLinearizableRule(const WorkloadSpec& workload) {
   }
 }
 
-std::unique_ptr<Rule> NewRule(const WorkloadSpec& workload, Check check) {
+std::unique_ptr<Rule> NewRule(const WorkloadSpec& workload, Check check,
+                              const StatedGuarantees& guarantees) {
   switch (check) {
     case Check::kFailedOperations: return NewFailuresRule(workload.kind);
     case Check::kLinearizability: return NewLinearizableRule(workload);
@@ -46,7 +47,7 @@ std::unique_ptr<Rule> NewRule(const WorkloadSpec& workload, Check check) {
                                                    : NewInventionsRule(workload);
     case Check::kConvergence: break;
   }
-  return std::make_unique<Convergence>(workload);
+  return std::make_unique<Convergence>(workload, guarantees);
 }
 
 // Whether the answer depends on what the system holds.
@@ -112,8 +113,8 @@ Violation WrongAnswerTo(const Asked& asked, const Moment& at, const Result& answ
 
 class Judge::State {
  public:
-  State(const WorkloadSpec& workload, Check check)
-      : workload_(workload.kind), check_(check), rule_{NewRule(workload, check)} {}
+  State(const WorkloadSpec& workload, Check check, const StatedGuarantees& guarantees)
+      : workload_(workload.kind), check_(check), rule_{NewRule(workload, check, guarantees)} {}
 
   Found Invoke(const Call& call, const Moment& at, const Operation& operation,
                std::optional<NodeId> node_read = {}) {
@@ -267,8 +268,9 @@ Judge& Judge::operator=(const Judge& other) {
 }
 Judge::~Judge() = default;
 
-void Judge::Start(const WorkloadSpec& workload, Check check) {
-  state_ = Applies(workload, check) ? std::make_unique<State>(workload, check) : nullptr;
+void Judge::Start(const WorkloadSpec& workload, Check check, const StatedGuarantees& guarantees) {
+  state_ =
+      Applies(workload, check) ? std::make_unique<State>(workload, check, guarantees) : nullptr;
 }
 
 Found Judge::Invoke(const Call& call, const Moment& at, const Operation& operation) {
@@ -304,6 +306,11 @@ Found Judge::Follow(NodeId client, const Moment& at, const FinalReads& reads) {
 Found Judge::Conclude(const Moment& at) {
   if (state_ == nullptr) return std::nullopt;
   return state_->Dated(state_->rule().Conclude(at), NodeId(), at);
+}
+
+void Judge::AddGuaranteeUse(stampede::internal::GuaranteeUse& use) const {
+  if (state_ != nullptr && state_->convergence() != nullptr)
+    state_->convergence()->guarantees().AddTo(use);
 }
 
 bool Judge::waits() const {

@@ -12,6 +12,7 @@
 #include "stampede/core/input.h"
 #include "stampede/core/internal/judged.h"
 #include "stampede/core/node_id.h"
+#include "stampede/core/reports/guarantees.h"
 #include "stampede/core/time.h"
 #include "stampede/core/violation.h"
 #include "stampede/harness/final_reads.h"
@@ -58,11 +59,12 @@ struct Moment {
 };
 // The run after healing.
 struct Healed {
-  Duration bound;            // how long the system may take to converge
-  bool is_promised = false;  // it has to converge under the faults that last
-  bool is_calm = false;      // all operations are done, and all nodes that will run again do
-  ReplicaSet lost = {};      // the nodes that will not
-  Duration timeout = {};     // of the nodes
+  Duration bound;               // how long the system may take to converge
+  bool is_promised = false;     // it has to converge under the faults that last
+  bool is_calm = false;         // all operations are done, and all nodes that will run again do
+  ReplicaSet lost = {};         // the nodes that will not, or that lasting faults cut off
+  ReplicaSet unreachable = {};  // by the client that takes this step
+  Duration timeout = {};        // of the nodes
   stampede::internal::ExamStage exam = {};
   // If clients have rested for so long before healing, the system has had its time to converge.
   std::optional<Duration> rest = {};
@@ -90,7 +92,7 @@ class Judge {
   ~Judge();
 
   // A judge whose check does not apply to the workload finds nothing.
-  void Start(const WorkloadSpec& workload, Check check);
+  void Start(const WorkloadSpec& workload, Check check, const StatedGuarantees& guarantees = {});
 
   // REQUIRES: CheckFields accepts the operation.
   std::optional<Violation> Invoke(const Call& call, const Moment& at, const Operation& operation);
@@ -121,6 +123,7 @@ class Judge {
   // Whether its violation rests on something that AskedOfCell and AnsweredOfCell leave out. The
   // checker of recorded histories then cannot give a second opinion.
   bool is_beyond_history() const;
+  void AddGuaranteeUse(stampede::internal::GuaranteeUse& use) const;
   // Of kConvergence: see internal/stable_latency.h.
   std::vector<Duration> StableLatencies() const;
   // Reports how often each type of operation has succeeded. A store that lets only those cas

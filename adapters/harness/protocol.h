@@ -17,7 +17,8 @@
 //
 // - A Timer of P's own has an enumerator kAskAgain, or is a variant with ClientTimer in it.
 // - A protocol with a Step of its own also says `using WithWorkload::Step;`.
-// - `using Invariants = harness::Checks<Store, YourOwn, ...>;` adds invariants.
+// - `using Invariants = InvariantSet<Store, YourOwn, ...>;` adds invariants to the workload's
+// checks.
 // - `static ReplicaSet Servers(const Context<P>&)` names the replicas that clients ask. Default:
 //   all.
 #ifndef STAMPEDE_HARNESS_PROTOCOL_H_

@@ -72,6 +72,32 @@ bool Supports(WorkloadKind workload, Promise promise) {
          workload != WorkloadKind::kOwn && workload != WorkloadKind::kEcho;
 }
 
+bool AllowsSabotage(const WorkloadSpec& workload, Sabotage sabotage) {
+  using enum WorkloadKind;
+  using enum Promise;
+  const auto is = [](auto value, auto... among) { return ((value == among) || ...); };
+  const WorkloadKind kind = workload.kind;
+  const Promise promise = workload.promise;
+  // Only invariants of the user's own can notice anything.
+  if (promise == kUnchecked) return false;
+  const bool allows_any_written_value = kind == kTxnRwRegister && promise == kReadUncommitted;
+  switch (sabotage) {
+    case Sabotage::kStale:
+      // An id or an element of a queue that comes again is no old state, but a wrong one.
+      if (promise == kEventual) return !is(kind, kUniqueIds, kQueue);
+      return kind == kEcho || is(promise, kReadUncommitted, kReadCommitted, kReadAtomic,
+                                 kRepeatableRead, kSnapshotIsolation, kSerializable);
+    case Sabotage::kTwice:
+      return is(kind, kSet, kBroadcast, kUniqueIds, kLock, kEcho) || allows_any_written_value ||
+             (HasCells(kind) && promise == kEventual) ||
+             (kind == kRegister && promise == kReadYourWrites);
+    case Sabotage::kForgets: return kind == kRegister && promise == kMonotonic;
+    case Sabotage::kWrongOperation: return kind == kUniqueIds;  // there is no other
+    case Sabotage::kSplits: return allows_any_written_value;
+    default: return false;
+  }
+}
+
 absl::StatusOr<WorkloadSpec> ParseWorkload(std::string_view name) {
   if (const auto kind = ParseEnum<WorkloadKind>(name)) return WorkloadSpec{*kind};
   if (name == "lin-kv") return WorkloadSpec{WorkloadKind::kKv};
@@ -260,7 +286,8 @@ Aim::~Aim() = default;
 
 void Aim::Configure(const WorkloadSpec& workload, const AimOptions& options) {
   configured_ = {{ValueChoice(workload, options, key_), std::nullopt}};
-  if (options.examines) configured_.front().examiner.emplace(workload, options.examined_kinds);
+  if (options.examines)
+    configured_.front().examiner.emplace(workload, options.examined_kinds, options.min_questions);
 }
 
 Question Aim::Examine(bool has_copies, Operation& question) {

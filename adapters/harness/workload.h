@@ -20,6 +20,7 @@
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/input.h"
+#include "stampede/core/sabotage.h"
 #include "stampede/core/time.h"
 #include "stampede/harness/operation.h"
 
@@ -102,7 +103,7 @@ struct WorkloadSpec {
   // Of kafka: a committed offset only tells a consumer where it can begin without missing a
   // message. So any lower offset will do, and nodes need not agree on it.
   bool lists_lower_offsets = false;
-  bool all_serve_reads = false;  // a node that runs must answer final reads
+  bool all_serve_reads = false;  // declares the guarantee all-serve-reads
   // Of register and kv, if linearizable or eventual: in some runs clients write only 0 to 4.
   bool repeats_values = false;
   // Of pure steps: the network never duplicates a Request. Other adapters always have that.
@@ -113,6 +114,18 @@ struct WorkloadSpec {
 absl::StatusOr<WorkloadSpec> ParseWorkload(std::string_view name);
 // An error says which promises the workload has.
 absl::Status Validate(const WorkloadSpec& workload);
+
+// Whether a system may do what the saboteur does, and keep its promise.
+bool AllowsSabotage(const WorkloadSpec& workload, Sabotage sabotage);
+
+// With transactions, a setting `Promise isolation` in the protocol's Config replaces the promise of
+// the workload, so that a hunt can ask for another level.
+WorkloadSpec WithSettings(WorkloadSpec workload, [[maybe_unused]] const auto& config) {
+  if constexpr (requires { workload.promise = config.isolation; }) {
+    if (HasTransactions(workload.kind)) workload.promise = config.isolation;
+  }
+  return workload;
+}
 
 // --- Operations and answers ----------------------------------------------------------------------
 

@@ -17,7 +17,7 @@
 //   ReplicaSummary Summary() const   leadership and log length, for strategies, checks and
 //                                    reports; default: serving, in term 0
 //   static constexpr bool kConverges = true, kKeepsTerm = true
-//                                    turn on `convergence` and `durable-term`, which judge the
+//                                    declare `convergence` and `durable-term`, which judge the
 //                                    Summary (docs/node-reports.md)
 //   static constexpr bool kSummaryIsReentrant = true
 //                                    with kKeepsTerm: Summary() may be called from inside Send,
@@ -38,15 +38,15 @@
 //   static constexpr auto kFileSystem = FileSystemKind::kExt4
 //                                    the promises of its files; default: kPosix. A field
 //                                    `file_system` of a derived struct's Config wins over it
-//   static constexpr bool kSyncsFail = true
-//                                    it looks at what SyncFile returns, so hunts make syncs fail
+//   static constexpr bool kSyncsFail = false
+//                                    hunts make no SyncFile fail
 //   static std::string ShowMessage(std::string_view type, std::string_view bytes)
 //                                    the text of a message in findings, such as "term 3, index 7".
 //                                    Without it, or for "", JSON is shown by its fields
 //   static constexpr auto kActions = Names(...), and void OnOperatorAction(std::size_t index)
 //                                    what an operator may ask of a node. Hunts start actions like
 //                                    faults. "remove-r4" is only for clusters that have an r4
-//   kName, kNetwork, kVersions, kGuarantees
+//   kName, kNetwork, kVersions, kGuarantees, kWaives
 //                                    as in core/protocol.h
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one
@@ -120,13 +120,15 @@ struct Hosted : hosted::internal::ClientsOf<
   static constexpr Network kNetwork = NetworkOf<Node>();
   static constexpr Versions kVersions = kVersionsOf<Node>;
   static constexpr bool kHasSockets = hosted::internal::HasSockets<Node>;
-  static constexpr bool kSyncsFail = stampede::kSyncsFail<Node>;
+  static constexpr bool kSyncsFail = !requires { requires !Node::kSyncsFail; };
   static constexpr bool kRotatesLeaders = stampede::kRotatesLeaders<Node>;
   static constexpr bool kConverges = stampede::kConverges<Node>;
   static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
   static constexpr bool kSummaryIsReentrant = requires { requires Node::kSummaryIsReentrant; };
   static constexpr bool kSameStates = requires { requires Node::kSameStates; };
-  static constexpr Guarantees kGuarantees = kGuaranteesOf<Node>;
+  static constexpr bool kHasOwnSummary = requires(Node & node) { node.Summary(); };
+  static constexpr Guarantees kGuarantees = kGuaranteesOf<Node>.declared;
+  static constexpr Guarantees kWaives = kGuaranteesOf<Node>.waived;
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
   static constexpr std::size_t kMessageCount = kMessageNames.size();
   static constexpr auto kTimerNames = hosted::internal::TimerNames<Node>();
@@ -182,17 +184,15 @@ struct Hosted : hosted::internal::ClientsOf<
     std::vector<hosted::Execution> executed;  // commands executed in the latest step
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess> process;
-    FileFaults file_faults;               // faults of the current step
-    ReplicaSummary latest;                // also during a blocking sync, if kKeepsTerm
-    std::optional<std::uint64_t> digest;  // if kSameStates
+    FileFaults file_faults;                                    // faults of the current step
+    ReplicaSummary latest;                                     // also during a blocking sync
+    std::optional<std::uint64_t> digest;                       // if kSameStates
     std::vector<std::optional<EpochAndTerm>> terms_when_sent;  // by message of the latest step
     STAMPEDE_FIELDS(Replica, summary, executed, state)
     STAMPEDE_LEFT_OUT(process, file_faults, latest, digest, terms_when_sent)
   };
 
-  static const ReplicaSummary& LatestSummary(const Replica& replica) {
-    return P::kKeepsTerm ? replica.latest : replica.summary;
-  }
+  static const ReplicaSummary& LatestSummary(const Replica& replica) { return replica.latest; }
   static std::optional<EpochAndTerm> TermWhenSent(const Replica& replica, std::size_t message) {
     const auto& terms = replica.terms_when_sent;
     return message < terms.size() ? terms[message] : std::nullopt;
@@ -352,7 +352,7 @@ struct Hosted : hosted::internal::ClientsOf<
       out.Assert(false, host.failed_claim());
     self.executed.clear();
     if (!host.blocked()) Show(*self.process, self);
-    if constexpr (P::kKeepsTerm)
+    if constexpr (kHasOwnSummary)
       self.latest = host.blocked() ? self.process->node->Summary() : self.summary;
   }
 
@@ -450,28 +450,29 @@ using harness::SameCommands;  // NOLINT(misc-unused-using-decls)
 
 }  // namespace hosted
 
-// The default invariants of a hosted protocol that defines no Invariants.
-template <hosted::internal::HasDefaultInvariants P>
-struct InvariantsOf<P> {
-  template <class... More>
-  using Set = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>;
-  template <class... More>
-  static auto Choose() {
-    if constexpr (P::kKeepsTerm && sizeof...(More) == 0) {
-      return Choose<DurableTerm<P>>();
-    } else if constexpr (P::kSameStates && !(std::is_same_v<More, SameStates<P>> || ...)) {
-      return Choose<More..., SameStates<P>>();
-    } else if constexpr (harness::ChoosesWorkload<typename P::HostedNode>) {
-      return std::type_identity<
-          harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>, More...>>();
-    } else if constexpr (requires(const Cluster<P>& cluster) { HistoryOf<P>::Model(cluster); }) {
-      return std::type_identity<Set<More..., Linearizability<P>>>();
-    } else {
-      return std::type_identity<Set<More...>>();
-    }
-  }
-  using Type = typename decltype(Choose())::type;
+namespace internal {
+
+// An invariant of the protocol's own that judges answers replaces linearizability.
+template <hosted::internal::IsHosted P, class... Own>
+struct InvariantsOfAdapter<P, Own...> {
+  static constexpr bool kIsClass = kHasSummary<P>;  // and not a linked program
+  static constexpr bool kIsLinearizable = !harness::HasWorkload<P> &&
+                                          !(JudgesAnswers<Own> || ...) &&
+                                          requires(const Cluster<P>& cluster) {
+    HistoryOf<P>::Model(cluster);
+  };
+  template <bool kHas, class Invariant>
+  using If = std::conditional_t<kHas, Invariant, void>;
+
+  using Type = InvariantList<If<kIsClass, hosted::SameCommands<P>>, If<kIsClass, ElectionSafety<P>>,
+                             If<P::kKeepsTerm, DurableTerm<P>>, If<P::kSameStates, SameStates<P>>,
+                             If<kIsLinearizable, Linearizability<P>>>;
 };
+
+}  // namespace internal
+
+template <hosted::internal::HasDefaultInvariants P>
+struct InvariantsOf<P> : internal::Completed<P, InvariantSet<P>> {};
 
 }  // namespace stampede
 

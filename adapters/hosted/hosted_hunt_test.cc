@@ -56,13 +56,14 @@ class Vault final : public hosted::Coroutines {
     kOwnHandler,
     kThrowsAfterIt,
     kCrashesAfterIt,
-    kAtItsEnd
+    kAtItsEnd,
+    kSyncsOnce
   };
   friend constexpr auto EnumNames(Defect) {
     return Names("none", "no-file-sync", "no-folder-sync", "in-place", "writes-once", "reads-once",
                  "clock", "rand", "device", "thread", "file", "stream", "socket", "sleep",
                  "arc4random", "timespec", "system-call", "own-handler", "throws-after-it",
-                 "crashes-after-it", "at-its-end");
+                 "crashes-after-it", "at-its-end", "syncs-once");
   }
 
   explicit Vault(hosted::Env& of_node) : Coroutines(of_node) {
@@ -129,12 +130,18 @@ class Vault final : public hosted::Coroutines {
     std::string text = hosted::Pack(register_.Save());
     text.resize(kHalf);
     text += text;
-    for (std::size_t at = 0; at < text.size();) {
-      const auto written = files_.Write(path, at, text.substr(at));
-      if (!written.ok()) co_await Sleep(Milliseconds(5));
-      at += written.ok() && Has(Defect::kWritesOnce) ? text.size() : written.value_or(0);
+    // A failed sync loses what was written, so repeating only the sync would not do.
+    while (true) {
+      for (std::size_t at = 0; at < text.size();) {
+        const auto written = files_.Write(path, at, text.substr(at));
+        if (!written.ok()) co_await Sleep(Milliseconds(5));
+        at += written.ok() && Has(Defect::kWritesOnce) ? text.size() : written.value_or(0);
+      }
+      if (Has(Defect::kNoFileSync)) break;
+      const absl::Status synced = co_await SyncFile(path);
+      if (synced.ok() || Has(Defect::kSyncsOnce)) break;
+      co_await Sleep(Milliseconds(5));
     }
-    if (!Has(Defect::kNoFileSync)) (co_await SyncFile(path)).IgnoreError();
     files_.Rename(path, "state").IgnoreError();
     if (!Has(Defect::kNoFolderSync)) co_await SyncFolder("");
   }
@@ -187,6 +194,14 @@ TEST(HostedHunt, FindsUnhandledErrorsByTheFaultsOfTheirNames) {
   EXPECT_EQ(FoundInVaults("writes-once", 200, {FaultKind::kShortWrites}), "");
   EXPECT_EQ(FoundInVaults("reads-once", 20'000), "linearizability");
   EXPECT_EQ(FoundInVaults("reads-once", 200, {FaultKind::kReadErrors}), "");
+}
+
+TEST(HostedHunt, MakesSyncsFailByDefaultAndNamesTheLineThatStopsIt) {
+  const auto hunt = Hunt<Vaults>({.runs = 20'000, .choices = {.defect = "syncs-once"}});
+  ASSERT_TRUE(hunt.ok()) << hunt.status();
+  EXPECT_EQ(hunt->exit_code, 1);
+  EXPECT_THAT(ShowHunt(hunt), testing::HasSubstr("kSyncsFail = false;"));
+  EXPECT_EQ(FoundInVaults("syncs-once", 200, {FaultKind::kSyncErrors}), "");
 }
 
 TEST(HostedHunt, NamesCallsIntoTheRealWorld) {

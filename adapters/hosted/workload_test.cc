@@ -39,7 +39,7 @@ class SumKeeper {
   std::int64_t sum_ = 0;
 };
 struct SumKeepers : Hosted<SumKeeper, SumKeepers> {
-  static FaultBudget Budget(const auto&) { return {.restarts = true}; }
+  static FaultBudget Budget(const auto&) { return {.crashes = 0, .restarts = true}; }
 };
 
 namespace {

@@ -26,9 +26,6 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
   for (auto& [client, request] : open_) request.is_excused |= !all_serve;
   if (!seen.node.is_client()) return std::nullopt;
   if (std::holds_alternative<Boot<Maelstrom>>(seen.input.event)) open_.erase(seen.node);
-  if (const auto* const reply = std::get_if<Receive<Maelstrom>>(&seen.input.event)) {
-    silent_.Remove(reply->from);
-  }
 
   const harness::Operation& operation = seen.client().operation;
   for (const auto& item : seen.effects.items()) {
@@ -45,7 +42,6 @@ std::optional<Violation> Availability::After(const Observation<Maelstrom>& seen,
       ++nodes_[request.node].successes;
     } else if (!request.is_excused) {
       ++nodes_[request.node].misses;
-      if (!std::holds_alternative<Receive<Maelstrom>>(seen.input.event)) silent_.Add(request.node);
       if (!is_total_) continue;
       return Violated(kInfo, seen, request.node.ToString() + " has not served a request",
                       {seen.node.ToString() + " got an error, or no reply in time, for " +

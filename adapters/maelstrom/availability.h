@@ -25,8 +25,6 @@ class Availability {
                                  const GhostState<Maelstrom>&) const;
   // Reports the answers of each node.
   void CountSuccesses(internal::JudgedSink sink) const;
-  // The nodes that have ignored a request, and have not replied to any since.
-  ReplicaSet silent() const { return silent_; }
   bool is_demanded() const { return is_total_ || share_ > 0; }
 
  private:
@@ -40,7 +38,6 @@ class Availability {
   harness::Successes until_healing_;
   std::map<NodeId, Request> open_;  // by client
   std::map<NodeId, harness::Successes> nodes_;
-  ReplicaSet silent_;
 };
 
 }  // namespace stampede::maelstrom

@@ -52,11 +52,6 @@ struct AllChecks : binaries::WithExcuses<harness::Checks<Maelstrom, WireProtocol
   const Availability& availability() const {
     return std::get<Availability>(const_cast<AllChecks*>(this)->memory().invariants);
   }
-  void AddNotes(internal::RunNotes& notes) const {
-    WithExcuses::AddNotes(notes);
-    for (const NodeId node : availability().silent())
-      notes.Note(internal::CaveatKind::kSilentNode, node.ToString());
-  }
   void Count(internal::JudgedSink sink) const {
     Checks::Count([&](internal::Judged judged) {
       if (judged.check == Availability::kInfo.name) judged.is_on &= availability().is_demanded();

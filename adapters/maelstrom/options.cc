@@ -69,7 +69,8 @@ absl::StatusOr<Json> FaultsOf(const Words& nemeses) {
     if (const auto kind = ParseEnum<FaultKind>(nemesis)) on.push_back(*kind);
   }
   const bool kills = std::ranges::count(on, kKill) > 0;
-  return Json{{"restarts", kills},
+  return Json{{"crashes", 0},
+              {"restarts", kills},
               {"power_failures", !kills},
               {"clocks", ToJson(ClockBounds{{}, 0, {}})},
               {"off", ToJson(OtherFaultKinds(on))}};

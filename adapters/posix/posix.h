@@ -75,6 +75,8 @@ class KernelOf : public kernel::Kernel,
   static constexpr Versions kVersions = kVersionsOf<Program>;
   static constexpr bool kSyncsFail = !requires { requires !Program::kSyncsFail; };
 
+  static constexpr Guarantees kGuarantees = kGuaranteesOf<Program>.declared;
+  static constexpr Guarantees kWaives = kGuaranteesOf<Program>.waived;
   static constexpr bool kMayExit = requires { requires Program::kMayExit; };
 
   template <class P>

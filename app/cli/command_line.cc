@@ -140,7 +140,9 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
     const std::size_t at = PlaceOfCommand(others);
     const bool only_reads = at < others.size() && (others[at] == "status" || others[at] == "merge");
     if (loaded.ok()) {
-      internal::SetLanguageOfNodes(internal::LanguageOfBuild(loaded->build));
+      internal::SetLanguageOfNodes(of_maelstrom.command.empty()
+                                       ? internal::LanguageOfBuild(loaded->build)
+                                       : internal::NodeLanguage::kMaelstrom);
       nodes = *std::move(loaded);
       of_node.Add(std::move(nodes.driver));
     } else if (!only_reads || ways.size() > 1) {

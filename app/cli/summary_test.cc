@@ -141,9 +141,9 @@ void SetInterrupted(bool value) {
   const_cast<std::atomic<bool>&>(ListenForInterrupts()) = value;
 }
 
-EditTotals NoteInEachRun(CaveatKind kind) {
-  return [kind](RunTotals& totals) {
-    totals.notes.all = {{std::string(EnumName(kind)), "subject", totals.runs, 0, 7}};
+EditTotals NoteInEachRun(CaveatKind kind, const char* subject = "subject") {
+  return [=](RunTotals& totals) {
+    totals.notes.all = {{std::string(EnumName(kind)), subject, totals.runs, 0, 7}};
   };
 }
 
@@ -190,10 +190,10 @@ Recipe RecipeOf(CaveatKind kind) {
     case kCannotTell: return {.row = FailureRow::Status::kCannotTell};
     case kNotCompared: return {.row = FailureRow::Status::kNotCompared};
     case kNoLoad:
-    case kStoreFaultsOff:
     case kNoLiars: return {.has_all_features = true};
     case kLiesEnd: return {.edit = HaveFault(FaultKind::kLie), .has_all_features = true};
     case kNoWipe: return {.edit = HaveFault(FaultKind::kRestart), .has_all_features = true};
+    case kUndeclaredViolation: return {NoteInEachRun(kind, "lone-requests")};
     default: return {NoteInEachRun(kind)};
   }
 }
@@ -237,6 +237,7 @@ Json VerdictIn(const Result& result) {
   const Json hunt = ParseJson(result.out).value()["hunt"];
   return {{"exit_code", hunt["exit_code"]},
           {"not_checked", hunt["not_checked"]},
+          {"remarks", hunt.value("remarks", Json::array())},
           {"interrupted", hunt["interrupted"]}};
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/finding_groups.h"
@@ -71,8 +72,22 @@ void Judge(const HuntSummary& summary, HuntReport& report) {
         caveat.code == internal::kNeverReached && caveat.kind != internal::CaveatKind::kRequired;
     if (caveat.code != internal::kUndecided && !is_unasked) continue;
     report.blind += (report.blind.empty() ? "" : " ") + caveat.text;
+    if (caveat.kind == internal::CaveatKind::kUndeclaredViolation)
+      report.blind += "\n  " + absl::StrJoin(caveat.advice, "\n  ") + "\n";
     if (caveat.kind == internal::CaveatKind::kUndecidedRuns)
       report.blind += " HuntOptions::allow_undecided accepts more.";
+  }
+}
+
+// With its guarantee declared, a run that violated an undeclared one is an ordinary finding.
+void AddUndeclared(const ProtocolDriver& protocol, const HuntOptions& options, HuntReport& report) {
+  for (const internal::RunNote& note :
+       report.totals.notes.Of(internal::CaveatKind::kUndeclaredViolation)) {
+    HuntOptions declared = options;
+    declared.only_run = note.run_seed;
+    declared.choices.guarantees.push_back(ParseEnum<Guarantee>(note.subject).value());
+    const auto again = Hunt(protocol, declared);
+    if (again.ok() && !again->findings.empty()) report.undeclared.push_back(again->findings[0]);
   }
 }
 
@@ -145,12 +160,15 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   for (FindingGroups::Group& group : finished->groups) {
     report.findings.push_back(std::move(group.report));
   }
+  if (report.findings.empty()) AddUndeclared(protocol, options, report);
   return report;
 }
 
 std::string ShowHunt(const absl::StatusOr<HuntReport>& hunt) {
   if (!hunt.ok()) return std::string(hunt.status().message()) + "\n";
   std::string text = hunt->warnings;
+  for (const FindingReport& finding : hunt->undeclared)
+    text += ShowFindingOnScreen(finding, {}, "`replay --whole`") + "\n";
   if (!hunt->blind.empty()) text += "NOT CHECKED: " + hunt->blind + "\n";
   for (const std::string& name : hunt->never_reached) text += "NEVER COVERED: " + name + "\n";
   for (FindingReport finding : hunt->findings) {

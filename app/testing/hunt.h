@@ -56,6 +56,8 @@ struct HuntOptions {
 
 struct HuntReport {
   std::vector<FindingReport> findings;  // one of each group, shrunk, with its scenario
+  // Without findings: a shrunk run for each violated guarantee that is neither declared nor waived.
+  std::vector<FindingReport> undeclared;
   RunTotals totals;
   bool in_process = false;                       // the runs were executed in this process
   Repetitions repetitions;                       // runs that were repeated to check determinism
@@ -63,8 +65,8 @@ struct HuntReport {
   std::optional<RunDifference> difference;       // where the first such run diverges
   std::vector<UnfinishedRun> unfinished;         // runs that did not finish
   std::vector<std::string> never_reached;        // required marks and faults that never occurred
-  // Why a hunt without findings is inconclusive: too many runs are undecided, none finished, or
-  // an invariant of the protocol's own was never asked.
+  // Why a hunt without findings is inconclusive: too many runs are undecided, none finished, an
+  // undeclared guarantee was violated, or an invariant of the protocol's own was never asked.
   std::string blind;
 
   // What was not checked and does not fail the hunt, and choices that have no effect, as lines.

@@ -149,6 +149,7 @@ struct Client {
 // Operations are strings: `read` and `write VALUE`. A read returns "" before the first write.
 struct Abd {
   static constexpr std::string_view kName = "abd";
+  static constexpr Guarantees kWaives = {Guarantee::kConvergesWhenIdle};  // only reads repair
   static constexpr std::string_view kTitle = "the atomic register of Attiya, Bar-Noy and Dolev";
   static constexpr std::array<std::pair<abd::Mark, std::string_view>, 2> kHighlights = {
       {{abd::Mark::kReadDone, "reads"}, {abd::Mark::kWriteDone, "writes"}}};

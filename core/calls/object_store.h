@@ -25,9 +25,9 @@
 namespace stampede {
 
 // The store never crashes. Like any node, it may be slow, paused or cut off until the run heals.
-// StoreKind::kS3 lets it do all that S3 does.
+// By default it does all that S3 does.
 constexpr LayoutRole ObjectStoreRole(std::string_view name = "store",
-                                     StoreKind kind = StoreKind::kConsistent) {
+                                     StoreKind kind = StoreKind::kS3) {
   return {.name = name, .crashes = 0, .restarts = false, .store = kind};
 }
 

@@ -2,6 +2,7 @@
 //
 // static FaultBudget Budget(const Cluster<P>&)
 //     Default: any minority of replicas crashes permanently, any replica restarts with its disk.
+//     A field that it leaves out keeps that default.
 // static bool WithinFaultModel(const Cluster<P>&, std::span<const Replica>, const ReplicaLosses&)
 //     Whether the protocol promises to survive these losses at once. Default: true if no more
 //     replicas have crashed permanently than Budget allows. While one reports `recovering`, all

@@ -4,8 +4,10 @@
 // static ReplicaSummary Summarize(const Context<P>&, const Replica&)
 //     Default: the replica is serving, in term 0.
 // static constexpr Guarantees kGuarantees
-//     Turns on stricter checks, as in {Guarantee::kMonotonicTerms} (core/reports/guarantees.h).
-//     Default: none.
+// static constexpr Guarantees kWaives
+//     The guarantees whose violation fails a run, as in {Guarantee::kMonotonicTerms}, and those
+//     that are not checked. Violating any other makes the result undecided
+//     (core/reports/guarantees.h). Default: none.
 // static ReplicaSet MembersOf(const Replica&)
 //     For changing membership: the members of the replica's group. If P also has Pending, a replica
 //     must not remain a member of an earlier epoch after healing. Default: all replicas.

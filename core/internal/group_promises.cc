@@ -25,7 +25,7 @@ FaultBudget DeclaredBudget(const ReplicaGroup& group) {
 }
 
 FaultBudget BudgetOfAllGroups(const ClusterLayout& layout, BudgetOfGroup budget_of) {
-  FaultBudget all;
+  FaultBudget all{.crashes = 0, .restarts = false};
   for (const ReplicaGroup group : layout) {
     const FaultBudget one = budget_of(group);
     all.crashes += one.crashes;

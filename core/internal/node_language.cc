@@ -32,11 +32,12 @@ NodeLanguage LanguageOfNodes() {
 }
 
 bool NodesAreExternal() {
-  return language_of_nodes > NodeLanguage::kCpp && language_of_nodes <= NodeLanguage::kOther;
+  return language_of_nodes != NodeLanguage::kCpp && !NodesAreLibrary();
 }
 
 bool NodesAreLibrary() {
-  return language_of_nodes > NodeLanguage::kOther;
+  return language_of_nodes == NodeLanguage::kCLibrary ||
+         language_of_nodes == NodeLanguage::kRustLibrary;
 }
 
 void SetLanguageOfNodes(NodeLanguage language) {

@@ -9,7 +9,15 @@
 namespace stampede::internal {
 
 // Hunt directories store these numbers. The libraries are those of `stampede new --library`.
-enum class NodeLanguage : std::uint8_t { kCpp, kPython, kGo, kOther, kCLibrary, kRustLibrary };
+enum class NodeLanguage : std::uint8_t {
+  kCpp,
+  kPython,
+  kGo,
+  kOther,
+  kCLibrary,
+  kRustLibrary,
+  kMaelstrom
+};
 
 NodeLanguage LanguageOfNodes();
 // Whether they are a program that --node or a cluster file names.

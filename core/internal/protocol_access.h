@@ -162,8 +162,11 @@ FaultBudget GroupBudgetOf(const Cluster<P>& cluster, const ReplicaGroup& group) 
   FaultBudget budget = internal::DeclaredBudget(group);
   if constexpr (requires { P::GroupBudget(cluster, group); })
     budget = P::GroupBudget(cluster, group);
+  if (budget.crashes == FaultBudget::kAnyMinority)
+    budget.crashes = internal::DeclaredBudget(group).crashes;
   if constexpr (requires { P::Budget(cluster); }) {
-    const FaultBudget all = P::Budget(cluster);
+    FaultBudget all = P::Budget(cluster);
+    if (all.crashes == FaultBudget::kAnyMinority) all.crashes = budget.crashes;
     const bool has_own = requires {
       P::GroupBudget(cluster, group);
     };
@@ -175,16 +178,24 @@ FaultBudget GroupBudgetOf(const Cluster<P>& cluster, const ReplicaGroup& group) 
 
 template <class P>
 FaultBudget BudgetOf(const Cluster<P>& cluster) {
+  const auto usual = [&]() -> FaultBudget {
+    if constexpr (kHasLayout<P>) {
+      return internal::BudgetOfAllGroups(cluster.layout(), [&](const ReplicaGroup& group) {
+        return GroupBudgetOf<P>(cluster, group);
+      });
+    } else {
+      return {.crashes = (cluster.replicas - 1) / 2};
+    }
+  };
   if constexpr (requires { P::Budget(cluster); }) {
     FaultBudget budget = P::Budget(cluster);
+    // With liars, all others are a quorum, so no more may be lost.
+    if (budget.crashes == FaultBudget::kAnyMinority && budget.byzantine == 0)
+      budget.crashes = usual().crashes;
     budget.crashes = std::max(budget.crashes, budget.byzantine);
     return budget;
-  } else if constexpr (kHasLayout<P>) {
-    return internal::BudgetOfAllGroups(cluster.layout(), [&](const ReplicaGroup& group) {
-      return GroupBudgetOf<P>(cluster, group);
-    });
   } else {
-    return {.crashes = (cluster.replicas - 1) / 2, .restarts = true};
+    return usual();
   }
 }
 

@@ -169,6 +169,10 @@ struct Composed : Own {
   }
   static constexpr bool kRotatesLeaders = (stampede::kRotatesLeaders<Own> || ... ||
                                            stampede::kRotatesLeaders<typename Parts::Protocol>);
+  // The run follows the summaries of a part.
+  static constexpr Guarantees kWaives =
+      (kGuaranteesOf<Own>.waived | ... |
+       (kGuaranteesOf<typename Parts::Protocol>.waived & Guarantees{Guarantee::kFinishesRecovery}));
   static constexpr bool kConverges =
       (stampede::kConverges<Own> || ... || stampede::kConverges<typename Parts::Protocol>);
   template <class P>
@@ -277,6 +281,7 @@ struct Composed : Own {
   using StepsOfParts = typename Types::StepsOfParts;
   using TypesOfParts = Types;
   using PartList = internal::TypeList<Parts...>;
+  static constexpr bool kHasOwnSummary = kHasSummary<Own>;
   static constexpr bool kHasTwoSummaries =
       kHasSummary<Own> && (kHasSummary<typename Parts::Protocol> || ...);
   static constexpr bool kPartsBoundLeaders = (kBoundsLeaders<typename Parts::Protocol> || ...);

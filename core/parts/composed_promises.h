@@ -85,7 +85,7 @@ class ComposedPromises {
     ForEachPartIn(group, [&]<class Part>(const ReplicaGroup&, const auto& inner) {
       budget = budget.has_value() ? CommonBudget(*budget, BudgetOf(inner)) : BudgetOf(inner);
     });
-    return budget.value_or(FaultBudget());
+    return budget.value_or(FaultBudget{.crashes = 0, .restarts = false});
   }
 
   bool WithinFaultModel(std::span<const Replica> replicas, const ReplicaLosses& losses) const {

@@ -32,7 +32,10 @@ namespace stampede {
 struct Raft {
   static constexpr std::string_view kName = "raft";
   static constexpr std::string_view kTitle = "Raft";
-  static constexpr Guarantees kGuarantees = {Guarantee::kConvergesWhenIdle};
+  static constexpr Guarantees kGuarantees = {Guarantee::kConvergesWhenIdle, Guarantee::kStableVotes,
+                                             Guarantee::kTermsSpanEpochs};
+  // A replica that has lost its disk never votes again.
+  static constexpr Guarantees kWaives = {Guarantee::kFinishesRecovery};
   static constexpr std::uint32_t kBehaviour = 5;
   // A server also takes peers of behaviour 4: their leaders only repeat snapshots more often.
   static constexpr std::uint32_t kEarlierPeerBehaviours = 1;

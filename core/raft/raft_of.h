@@ -137,6 +137,8 @@ template <class Machine>
 struct RaftOf : Raft {
   static constexpr std::string_view kName = ProtocolName<Machine>();
   static constexpr std::string_view kTitle = kName;
+  static constexpr Guarantees kGuarantees = Raft::kGuarantees;
+  static constexpr Guarantees kWaives = Raft::kWaives;
   static constexpr std::uint32_t kBehaviour = Raft::kBehaviour;
   static constexpr Versions kVersions = kVersionsOf<Machine>;
   using OperationKind = NoOperationKind;  // Machine::Draw() chooses the kind itself

@@ -28,7 +28,8 @@ struct Vsr {
   static constexpr std::string_view kTitle = "Viewstamped Replication";
   static constexpr std::uint32_t kBehaviour = 1;
   static constexpr Guarantees kGuarantees = {Guarantee::kTermsRestartWithEpochs,
-                                             Guarantee::kConvergesWhenIdle};
+                                             Guarantee::kConvergesWhenIdle,
+                                             Guarantee::kFinishesRecovery};
 
   // The marks that the progress line counts.
   static constexpr std::array<std::pair<vsr::Mark, std::string_view>, 2> kHighlights = {

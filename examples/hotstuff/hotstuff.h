@@ -126,7 +126,8 @@ struct HotStuff {
   static constexpr bool kRotatesLeaders = true;
   static constexpr bool kConverges = true;
   static stampede::FaultBudget Budget(const Cluster& cluster) {
-    return {.byzantine = Tolerated(cluster.replicas), .adaptive_timeouts = true};
+    // Replicas have no disks.
+    return {.restarts = false, .byzantine = Tolerated(cluster.replicas), .adaptive_timeouts = true};
   }
   static Operation DrawOperation(const Cluster&, std::uint64_t, std::uint16_t, std::uint64_t) {
     return {};

@@ -59,11 +59,10 @@ constexpr auto EnumNames(Defect) {
 struct Lsm : harness::WithWorkload<Lsm> {
   static constexpr harness::WorkloadSpec kWorkload = {.kind = harness::WorkloadKind::kKv,
                                                       .at_most_once = true};
-  static constexpr stampede::LayoutRole kLayout[] = {
-      {.name = "writer", .size = 2, .crashes = 1},
-      {.name = "compactor", .crashes = 1},
-      {.name = "collector", .crashes = 1},
-      stampede::ObjectStoreRole("store", stampede::StoreKind::kS3)};
+  static constexpr stampede::LayoutRole kLayout[] = {{.name = "writer", .size = 2, .crashes = 1},
+                                                     {.name = "compactor", .crashes = 1},
+                                                     {.name = "collector", .crashes = 1},
+                                                     stampede::ObjectStoreRole()};
   struct Config {
     stampede::DefectSet<Defect> defect;
     STAMPEDE_FIELDS(Config, defect)

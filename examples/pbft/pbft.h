@@ -100,7 +100,9 @@ struct Pbft {
 
   // These two are all that Stampede needs to know about Byzantine faults.
   static stampede::FaultBudget Budget(const Cluster& cluster) {
-    return {.byzantine = Tolerated(cluster.replicas) + (cluster.config.one_liar_too_many ? 1 : 0)};
+    // Replicas have no disks.
+    return {.restarts = false,
+            .byzantine = Tolerated(cluster.replicas) + (cluster.config.one_liar_too_many ? 1 : 0)};
   }
   static void Lie(const Context& context, const Replica& self, pbft::NodeId to, std::uint64_t bits,
                   Message& message);

@@ -152,7 +152,7 @@ struct Percolator : stampede::harness::WorkloadMembers<Percolator, Percolator> {
 
   // Nothing is replicated, so all nodes must come back and reach each other.
   static stampede::FaultBudget Budget(const stampede::Cluster<Percolator>&) {
-    return {.restarts = true};
+    return {.crashes = 0, .restarts = true};
   }
   static stampede::ReplicaSet CanProgress(const stampede::Cluster<Percolator>&,
                                           stampede::ReplicaSet members,

@@ -14,10 +14,9 @@ std::uint64_t HighestCommitted(std::span<const ReplicaSummary> summaries, Replic
 }  // namespace
 
 void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
-                     ReplicaSet among, Demands demands) {
-  laggard_.reset();
-  has_excused_ = false;
-  const bool awaits_recovery = demands.recovery || !is_relaxed_;
+                     ReplicaSet among) {
+  behind_.reset();
+  recovering_.reset();
   for (const ReplicaGroup group : layout) {
     const ReplicaSet replicas = among & group.members();
     const std::uint64_t highest = HighestCommitted(summaries, replicas);
@@ -27,12 +26,8 @@ void CatchUp::Update(const ClusterLayout& layout, std::span<const ReplicaSummary
       const ReplicaSummary& own = summaries[id.index()];
       // A new voter that has heard nothing does not know that it is a member.
       if (!own.member && own.voters.empty()) continue;
-      const bool lags = own.committed < highest && own.committed <= targets_[group.number];
-      const bool is_behind = lags && demands.commits;
-      has_excused_ |= lags && !demands.commits;
-      if (!is_behind && !(own.recovering && awaits_recovery)) continue;
-      laggard_ = id;
-      is_laggard_behind_ = is_behind;
+      if (own.committed < highest && own.committed <= targets_[group.number]) behind_ = id;
+      if (own.recovering) recovering_ = id;
     }
   }
   has_targets_ = true;
@@ -58,13 +53,6 @@ void CatchUp::CompareStates(const ClusterLayout& layout, std::span<const Replica
     }
   }
   has_state_targets_ = true;
-}
-
-std::string CatchUp::Describe(std::span<const ReplicaSummary> summaries) const {
-  const NodeId id = laggard_.value_or(NodeId());
-  if (!is_laggard_behind_) return id.ToString() + " is still recovering";
-  return id.ToString() + " is still behind, with " +
-         std::to_string(summaries[id.index()].committed) + " committed";
 }
 
 }  // namespace stampede::internal

@@ -8,7 +8,6 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <string>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
@@ -21,9 +20,9 @@ namespace stampede::internal {
 // commits by itself, as a chain does, may never be level. So it is also enough to commit more than
 // any replica had when the clients finished.
 //
-// At first a run also waits until no replica is recovering, and all states are equal at one moment.
-// Correct systems may never get there: an observer stays recovering, and the followers of a busy
-// leader always lag. So after a long wait, Relax() drops those two demands.
+// At first a run also waits until all states are equal at one moment. A correct system may never
+// get there, since the followers of a busy leader always lag. So after a long wait, Relax() lets
+// it compare states at equal `committed`.
 class CatchUp {
  public:
   // The clients have more to do.
@@ -32,24 +31,18 @@ class CatchUp {
   bool Relax() { return !std::exchange(is_relaxed_, true); }
   bool is_relaxed() const { return is_relaxed_; }
 
-  struct Demands {
-    bool recovery = false;  // it must finish, even after Relax()
-    bool commits = true;
-  };
   // REQUIRES for these two: the clients have finished.
   void Update(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
-              ReplicaSet among, Demands demands);
+              ReplicaSet among);
   // Compares each state with the one that the foremost replica had at the same `committed`.
   void CompareStates(const ClusterLayout& layout, std::span<const ReplicaSummary> summaries,
                      ReplicaSet among, absl::FunctionRef<std::uint64_t(NodeId)> digest_of);
 
   // As of the latest call of those.
-  bool is_done() const { return !laggard_.has_value(); }
+  std::optional<NodeId> behind() const { return behind_; }
+  std::optional<NodeId> recovering() const { return recovering_; }
   bool states_match() const { return states_match_; }
-  bool has_excused() const { return has_excused_; }  // a replica that is behind
   bool has_commits() const { return has_commits_; }
-  // "r2 is still recovering". REQUIRES: !is_done().
-  std::string Describe(std::span<const ReplicaSummary> summaries) const;
 
  private:
   std::array<std::uint64_t, kMostGroups> targets_{};
@@ -57,11 +50,10 @@ class CatchUp {
   bool has_targets_ = false;
   bool has_state_targets_ = false;
   bool has_commits_ = false;
-  bool has_excused_ = false;
   bool is_relaxed_ = false;
   bool states_match_ = false;
-  bool is_laggard_behind_ = false;  // otherwise it is recovering
-  std::optional<NodeId> laggard_;
+  std::optional<NodeId> behind_;
+  std::optional<NodeId> recovering_;
   std::map<std::pair<std::size_t, std::uint64_t>, std::uint64_t> digests_;  // by group and index
 };
 

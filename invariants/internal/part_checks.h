@@ -25,6 +25,9 @@ struct InvariantsOf;
 
 namespace internal {
 
+template <class P>
+struct ChecksOf;
+
 template <class P, class Part>
 class ChecksOfPart {
  public:
@@ -34,7 +37,7 @@ class ChecksOfPart {
       "Include the header with the InvariantsOf of each part, such as "
       "stampede/invariants/raft/invariants.h. A part without invariants says so: using "
       "Invariants = stampede::InvariantSet<ThePart>");
-  using Checks = typename InvariantsOf<Inner>::Type;
+  using Checks = typename ChecksOf<Inner>::Type;
 
   ChecksOfPart() { usual_.MakeItOfPart(); }
 

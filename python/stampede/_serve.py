@@ -66,6 +66,21 @@ Workload = Literal[
     "g-counter",
     "g-set",
 ]
+Guarantee = Literal[
+    "monotonic-terms",
+    "stable-votes",
+    "finishes-recovery",
+    "terms-span-epochs",
+    "terms-restart-with-epochs",
+    "lone-requests",
+    "every-node-responds",
+    "converges-when-idle",
+    "commits-converge",
+    "all-serve-reads",
+    "election-safety",
+    "durable-term",
+    "convergence",
+]
 Promise = Literal[
     "linearizable",
     "sequential",
@@ -183,19 +198,8 @@ def serve(
     checks: Sequence[
         Literal["election-safety", "same-commands", "convergence", "durable-term", "same-states"]
     ] = (),
-    guarantees: Sequence[
-        Literal[
-            "monotonic-terms",
-            "stable-votes",
-            "finishes-recovery",
-            "terms-span-epochs",
-            "terms-restart-with-epochs",
-            "lone-requests",
-            "every-node-responds",
-            "converges-when-idle",
-            "commits-converge",
-        ]
-    ] = (),
+    guarantees: Sequence[Guarantee] = (),
+    waives: Sequence[Guarantee] = (),
     invariants: Sequence[Check[N]] = (),
     eventually: Mapping[Check[N], int] | None = None,
     leaders: Leaders | None = None,
@@ -276,6 +280,7 @@ def serve(
     optional = {
         "promise": promise,
         "guarantees": _names(guarantees),
+        "waives": _names(waives),
         "lease": round(lease * 1e6),
         "repeats_values": repeats_values,
         "all_serve_reads": all_serve_reads,

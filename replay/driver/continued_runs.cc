@@ -190,8 +190,8 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
   scenario::Scenario start = BeforeHealing(scenario);
   if (!choices.defect.empty()) start.defect = choices.defect == "none" ? "" : choices.defect;
   start.disable.insert(start.disable.end(), choices.disable.begin(), choices.disable.end());
-  for (const Guarantee one : choices.guarantees)
-    (start.guarantees.has_value() ? *start.guarantees : start.guarantees.emplace()).push_back(one);
+  start.guarantees =
+      start.guarantees.With({Guarantees::Of(choices.guarantees), Guarantees::Of(choices.waives)});
   const bool has_chosen = choices.clients != RunChoices().clients;
   if (has_chosen && (choices.clients.size() != 1 || choices.clients[0] < start.clients)) {
     return absl::InvalidArgumentError("--clients: give one number, at least the " +

@@ -113,7 +113,7 @@ std::unique_ptr<AnyDriverChecks> NewDeclaredChecks() {
                 "InvariantsOf needs `using Type = InvariantSet<...>`. If that line has an error, a "
                 "name of the namespace stampede may hide yours: qualify it, as in ::Name");
   if constexpr (kHasType) {
-    return std::unique_ptr<AnyDriverChecks>(new DriverChecks<P, typename InvariantsOf<P>::Type>());
+    return std::unique_ptr<AnyDriverChecks>(new DriverChecks<P, typename ChecksOf<P>::Type>());
   } else {
     return nullptr;
   }

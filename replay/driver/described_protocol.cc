@@ -12,7 +12,6 @@
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/strategy.h"
-#include "stampede/sim/guarantee_table.h"
 
 namespace stampede::internal {
 namespace {
@@ -257,7 +256,12 @@ std::vector<std::pair<std::size_t, std::string_view>> DescribedProtocol::highlig
 std::vector<std::string_view> DescribedProtocol::judges() const {
   return table_->checks->Judges();
 }
-Guarantees DescribedProtocol::guarantees() const {
+bool DescribedProtocol::Allows(Sabotage sabotage, const RunSpec& spec) const {
+  const auto options = OptionsOf(spec, "");
+  return options.ok() && (*options)->Allows(sabotage);
+}
+
+StatedGuarantees DescribedProtocol::guarantees() const {
   return table_->checks->guarantees();
 }
 std::vector<std::string> DescribedProtocol::slips() const {
@@ -311,13 +315,14 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   settings.workload = choices.workload;
   settings.sabotage = choices.sabotage;
   settings.guess_roles = choices.guess_roles;
-  settings.guarantees = AsSet(choices.guarantees);
-  for (const Guarantee one : choices.guarantees) {
-    if (!guarantees().With(settings.guarantees).Has(one)) {
-      return absl::InvalidArgumentError("--guarantees: " + std::string(EnumName(one)) +
-                                        " contradicts another guarantee");
-    }
-  }
+  settings.guarantees = choices.guarantees;
+  // The protocol says which invariants hold beyond its fault model.
+  settings.waives = choices.beyond_fault_model ? Guarantees::All().List() : choices.waives;
+  if (const std::string why =
+          FindContradiction({guarantees().declared | Guarantees::Of(choices.guarantees),
+                             Guarantees::Of(choices.waives)});
+      !why.empty())
+    return absl::InvalidArgumentError(why);
   if (choices.sabotage != Sabotage::kNone && !has_clients()) {
     return absl::InvalidArgumentError(std::string(name()) +
                                       " has no clients: there are no responses to corrupt");

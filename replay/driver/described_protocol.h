@@ -52,7 +52,8 @@ class DescribedProtocol : public ProtocolDriver {
   bool has_disks() const override { return table_->has_disks; }
   bool is_optimized() const override { return table_->nodes.optimized; }
   std::vector<std::string_view> judges() const override;
-  Guarantees guarantees() const override;
+  StatedGuarantees guarantees() const override;
+  bool Allows(Sabotage sabotage, const RunSpec& spec) const override;
   std::vector<std::string> slips() const override;
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }

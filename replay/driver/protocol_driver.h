@@ -57,7 +57,9 @@ struct RunChoices {
   // Sizes of groups that are not drawn, by the name of a group or of a role.
   std::vector<std::pair<std::string, std::uint64_t>> groups = {};
   bool guess_roles = false;  // strategies guess the roles of replicas, whatever Summarize says
-  std::vector<Guarantee> guarantees = {};  // checked besides those that the protocol declares
+  // Declared and waived besides those that the protocol names.
+  std::vector<Guarantee> guarantees = {};
+  std::vector<Guarantee> waives = {};
 };
 
 // The strategy of the runs. Only the swarm supports rates of faults and beyond_fault_model. These
@@ -110,7 +112,6 @@ struct ReplayChoices {
   std::optional<std::uint64_t> then_random;
   // A run that matches a trace without a violation ends where the trace does, also if `tolerant`.
   bool ends_with_trace = false;
-  Guarantees guarantees = {};  // checked besides those of the protocol and of the trace
 };
 
 // A protocol with fixed RunChoices. Each run is a function of its run seed.
@@ -199,7 +200,9 @@ class ProtocolDriver {
   virtual bool is_optimized() const { return true; }
   // The invariants that hold the answers that clients get against what they asked.
   virtual std::vector<std::string_view> judges() const { return {}; }
-  virtual Guarantees guarantees() const { return {}; }  // that it declares
+  virtual StatedGuarantees guarantees() const { return {}; }
+  // Whether the consistency model of a run of `spec` allows what the saboteur does.
+  virtual bool Allows(Sabotage, const RunSpec& /*spec*/) const { return false; }
   // Mistakes in its types that hide something from the checks, one sentence each.
   virtual std::vector<std::string> slips() const { return {}; }
   // The time that a run of `spec` has to recover after healing, unless a scenario names another.

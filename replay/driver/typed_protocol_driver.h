@@ -14,7 +14,7 @@
 namespace stampede {
 
 // The driver of P. `Checks` may be other invariants than its InvariantsOf.
-template <class P, class Checks = typename InvariantsOf<P>::Type>
+template <class P, class Checks = typename internal::ChecksOf<P>::Type>
 class TypedProtocolDriver final : public internal::DescribedProtocol {
  public:
   TypedProtocolDriver()

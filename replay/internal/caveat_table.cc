@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "stampede/replay/internal/guarantee_text.h"
 
 namespace stampede::internal {
 namespace {
@@ -99,8 +100,6 @@ constexpr CaveatRow kCaveatRows[] = {
      "These faults were injected, but no node met their symptom, so they are not covered: $0."},
     {CaveatKind::kNoFullConnection, "no full connection", kNothingFound,
      "No connection to a stopped server filled up, so a sender that blocks on it would be missed."},
-    {CaveatKind::kStoreFaultsOff, "store faults off", kNothingFound,
-     "S3 has these faults, but they are off: $0."},
     {CaveatKind::kNoLiars, "no $0", kNothingFound,
      "The protocol tolerates Byzantine replicas, but no run had a $0.", "no run had a $0"},
     {CaveatKind::kLiesEnd, "lies end", kNothingFound,
@@ -115,10 +114,7 @@ constexpr CaveatRow kCaveatRows[] = {
 
     {CaveatKind::kExam, "exam", kUndecided,
      "The post-recovery check was skipped in every run that should have had one "
-     "($0), because $1. So nothing checked that the cluster keeps working.", "no run had the post-recovery check"},
-    {CaveatKind::kStillRecovering, "still recovering", kNothingFound,
-     "These nodes were still recovering when a run ended, although all faults had healed: $0.",
-     "some nodes did not finish recovering", FromNotes::kWithRun},
+     "($0), because the protocol did not guarantee progress. So nothing checked that the cluster keeps working.", "no run had the post-recovery check"},
     {CaveatKind::kTooManyRecovering, "too many recovering", kNothingFound,
      "Among the halted runs, liveness was not checked in $2 because more nodes were recovering or lost than the fault "
      "budget allows. A node that needs only its own disk should not report `recovering`.", "",
@@ -132,13 +128,6 @@ constexpr CaveatRow kCaveatRows[] = {
      "durable-term cannot tell the term of these messages, which a node sent before it reported a new term in the same "
      "step: $0. It assumed the earlier term. Report a term before sending in it, or put `term` in the body.",
      "the term of some messages was unclear", FromNotes::kListed},
-    {CaveatKind::kNotReady, "not ready", kNothingFound,
-     "After a restart, these servers were still not ready 40 timeouts after the faults had healed: "
-     "$0.", "some servers never became ready after a restart", FromNotes::kWithRun},
-    {CaveatKind::kSilentNode, "silent node", kNothingFound,
-     "These nodes ignored their last requests in a run, and may have been stuck while other nodes "
-     "responded: $0. The guarantee every-node-responds makes that a violation, and for Maelstrom's "
-     "programs --availability total.", "", FromNotes::kWithRun},
     {CaveatKind::kUnreadAssertion, kRealWorld, kNothingFound,
      "Programs reported lines that are not valid JSON assertions, so these were not checked: $0.",
      "some assertions could not be read", FromNotes::kNeverMet},
@@ -224,33 +213,11 @@ constexpr CaveatRow kCaveatRows[] = {
      "In $2, running nodes did not have to converge or respond, because they were not among the "
      "`voters`.", "",
      FromNotes::kListed},
-    {CaveatKind::kSharedTerm, "shared term", kNothingFound,
-     "In $2, two nodes led the same term in different epochs. If terms never start over, as in Raft, "
-     "that is a bug: declare the guarantee terms-span-epochs. Otherwise declare "
-     "terms-restart-with-epochs.", "two nodes led one term in different epochs", FromNotes::kWithRun},
-    {CaveatKind::kLoneRequest, "lone request", kNothingFound,
-     "In a healed and quiet cluster, these nodes did not reply to a lone request before its client "
-     "timed out, although they replied to others: $0. The guarantee lone-requests makes the client "
-     "wait, and silence a violation.", "a lone request got no reply", FromNotes::kWithRun},
-    {CaveatKind::kApartWhenIdle, "apart when idle", kNothingFound,
-     "In $2, the replicas did not converge while the clients were idle, "
-     "but did after further requests. Unless your system repairs only on traffic, that is a "
-     "bug: the guarantee converges-when-idle makes it a violation.",
-     "replicas did not converge while idle", FromNotes::kWithRun},
-    {CaveatKind::kUnequalCommits, "unequal commits", kNothingFound,
-     "In $2, nodes ended with equal `data` but unequal `committed`. That is correct if reads count as "
-     "commits on one node only. Otherwise the guarantee commits-converge makes it a violation.",
-     "`committed` did not converge", FromNotes::kWithRun},
-    {CaveatKind::kAppliedTwice, "applied twice", kNothingFound,
-     "In $2, a command that was proposed once was applied at two indexes, and the key-value state "
-     "dropped the second. Unless the library's users must do that too, as when it forwards proposals, "
-     "that is a bug: the guarantee applies-once makes it a violation.",
-     "a command was applied twice", FromNotes::kWithRun},
-    {CaveatKind::kUndeclared, "undeclared", kNothingFound,
-     "Stricter checks that are off until you declare their guarantees "
-     "(docs/node-reports.md#guarantees): $0."},
+    {CaveatKind::kUndeclaredViolation, "undeclared $0", kUndecided,
+     "The guarantee $0 is neither declared nor waived, and $2 violated it: $1.",
+     "an undeclared guarantee was violated"},
     {CaveatKind::kUncheckedGuarantee, "unchecked guarantee", kNothingFound,
-     "These guarantees were never checked; docs/node-reports.md#guarantees says what each needs: $0.",
+     "These guarantees were never checked; docs/guarantees.md says what each needs: $0.",
      "a guarantee was never checked"},
     {CaveatKind::kGrowingRecord, "growing record", kNothingFound,
      "Long runs are slow, because each Write hashes and copies a field of Durable that grows with "
@@ -263,6 +230,10 @@ constexpr CaveatRow kCaveatRows[] = {
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());
+
+std::string CountedRuns(std::uint64_t runs) {
+  return std::to_string(runs) + (runs == 1 ? " run" : " runs");
+}
 
 std::string QuotedList(std::vector<std::string> subjects) {
   constexpr std::size_t kMaxShown = 8;
@@ -284,8 +255,25 @@ Caveat MakeCaveat(CaveatKind kind, const std::vector<std::string>& values,
   return {row.code, filled(row.name), filled(row.text), std::move(advice), filled(row.brief), kind};
 }
 
-std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay_command) {
+std::vector<Caveat> CaveatsOfUndeclared(const RunNotes& notes,
+                                        const CommandOfSeed& replay_command) {
   std::vector<Caveat> caveats;
+  for (const RunNote& note : notes.Of(CaveatKind::kUndeclaredViolation)) {
+    const std::optional<Guarantee> one = ParseEnum<Guarantee>(note.subject);
+    if (!one.has_value()) continue;  // a directory is untrusted
+    caveats.push_back(MakeCaveat(CaveatKind::kUndeclaredViolation,
+                                 {note.subject, std::string(ClaimOf(*one)), CountedRuns(note.due)},
+                                 LinesToPaste(*one)));
+    if (replay_command) {
+      caveats.back().advice.push_back("See it: " + replay_command(note.run_seed) +
+                                      " --guarantees " + note.subject);
+    }
+  }
+  return caveats;
+}
+
+std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay_command) {
+  std::vector<Caveat> caveats = CaveatsOfUndeclared(notes, replay_command);
   for (const CaveatRow& row : kCaveatRows) {
     std::vector<std::string> subjects;
     std::uint64_t runs = 0;
@@ -297,8 +285,7 @@ std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay
     const std::string list =
         row.from == FromNotes::kNeverMet ? QuotedList(subjects) : absl::StrJoin(subjects, ", ");
     caveats.push_back(
-        MakeCaveat(row.kind, {list, absl::StrJoin(subjects, ","),
-                              std::to_string(runs) + (runs == 1 ? " run" : " runs")}));
+        MakeCaveat(row.kind, {list, absl::StrJoin(subjects, ","), CountedRuns(runs)}));
     if ((row.from == FromNotes::kWithRun || row.from == FromNotes::kWithLog) && replay_command)
       caveats.back().advice = {"Look at it: " + replay_command(notes.Of(row.kind)[0].run_seed) +
                                (row.from == FromNotes::kWithLog ? " --log debug" : "")};
@@ -310,6 +297,15 @@ bool ExplainsUndecided(const RunNotes& notes) {
   return std::ranges::any_of(kCaveatRows, [&](const CaveatRow& row) {
     return row.from == FromNotes::kExcuse && notes.Has(row.kind);
   });
+}
+
+bool IsRemark(const Caveat& caveat) {
+  using enum CaveatKind;
+  constexpr CaveatKind kRemarks[] = {kChecksOff, kUncheckedGuarantee, kNoVotes, kNonVoters,
+                                     kLiesEnd};
+  // What adapters say has no brief form if it is true of every hunt.
+  return caveat.code == kNothingFound && (std::ranges::count(kRemarks, caveat.kind) > 0 ||
+                                          (caveat.kind == kEnvironment && caveat.brief.empty()));
 }
 
 bool HasCaveat(std::span<const Caveat> caveats, CaveatKind kind) {

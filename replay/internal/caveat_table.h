@@ -32,8 +32,14 @@ Caveat MakeCaveat(CaveatKind kind, const std::vector<std::string>& values = {},
 // The command that replays a run. The function may be empty.
 using CommandOfSeed = std::function<std::string(std::uint64_t run_seed)>;
 std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay_command = {});
+// Those of them that are about violations of undeclared guarantees.
+std::vector<Caveat> CaveatsOfUndeclared(const RunNotes& notes,
+                                        const CommandOfSeed& replay_command = {});
 // Whether the notes say why a run is undecided.
 bool ExplainsUndecided(const RunNotes& notes);
+
+// Whether it only restates a declaration, or lists checks that do not apply. --coverage shows it.
+bool IsRemark(const Caveat& caveat);
 
 bool HasCaveat(std::span<const Caveat> caveats, CaveatKind kind);
 

@@ -156,7 +156,7 @@ void PromiseWatch::LookAt(const FaultState& faults) {
     }
     if (struck.sync_errors && options_->facts().has_files && !options_->facts().syncs_fail) {
       Demand("syncs", node, nullptr,
-             "syncs of " + node.ToString() + " fail, and its node does not declare kSyncsFail");
+             "syncs of " + node.ToString() + " fail, and its node has kSyncsFail = false");
     }
   }
 }

@@ -150,7 +150,6 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
                                                 const RunOutputs& outputs) const {
   auto trace = ParseTrace(text, vocabulary(), /*lines=*/false);
   if (!trace.ok()) return trace.status();
-  trace->spec.settings.guarantees = trace->spec.settings.guarantees.With(choices.guarantees);
   const auto recording = RecordingOf(*this, *trace);
   if (!recording.ok()) return recording.status();
   const RunSpec spec = SpecWithEnd(**recording);

@@ -93,8 +93,15 @@ Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
 }  // namespace
 
 Verdict Decide(Evidence evidence) {
-  Verdict verdict{kNothingFound, std::move(evidence.caveats)};
+  Verdict verdict{kNothingFound, {}};
   const bool found = evidence.violations > 0 || evidence.contradictions > 0;
+  for (Caveat& caveat : evidence.caveats) {
+    // Such a violation must not fail a job that a declared one would pass.
+    if (caveat.kind == CaveatKind::kUndeclaredViolation &&
+        (evidence.violations > 0 || evidence.wish == Evidence::Wish::kEither))
+      caveat.code = kNothingFound;
+    (IsRemark(caveat) ? verdict.remarks : verdict.caveats).push_back(std::move(caveat));
+  }
   if (evidence.checked == 0 && !evidence.asked_for_nothing && !found) {
     verdict.caveats.push_back(MakeCaveat(CaveatKind::kNothingChecked));
   }

@@ -33,7 +33,8 @@ struct Evidence {
 
 struct Verdict {
   int code = kNothingFound;
-  std::vector<Caveat> caveats;  // in the order in which to show them
+  std::vector<Caveat> caveats;       // in the order in which to show them
+  std::vector<Caveat> remarks = {};  // see IsRemark()
 
   bool passed() const { return code == kNothingFound; }
 };

@@ -27,7 +27,7 @@
 #include "stampede/replay/shrink/aimed_plans.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 #include "stampede/replay/shrink/scenario_faults.h"
-#include "stampede/sim/guarantee_table.h"
+#include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -74,11 +74,15 @@ struct SearchedRun {
   bool is_undecided = false;
   bool has_fault = false;  // a fault step took effect
   bool is_whole = false;   // it passed, and all steps took effect
-  STAMPEDE_FIELDS(SearchedRun, steps, violation, is_undecided, has_fault, is_whole)
+  bool has_undeclared = false;
+  STAMPEDE_FIELDS(SearchedRun, steps, violation, is_undecided, has_fault, is_whole, has_undeclared)
 };
 
 SearchedRun SummarizeRun(const RunOutcome& run) {
-  return {run.steps, run.violation.has_value() ? NameOfKind(*run.violation) : "", run.undecided};
+  return {.steps = run.steps,
+          .violation = run.violation.has_value() ? NameOfKind(*run.violation) : "",
+          .is_undecided = run.undecided,
+          .has_undeclared = !run.undeclared().empty()};
 }
 
 SearchedRun SummarizeRun(const scenario::Scenario& scenario, const ScenarioResult& result,
@@ -266,6 +270,9 @@ class Rechecker {
                            (run.violation == wanted_ || !rechecked_.others.contains(run.violation));
       if (is_news && ShowsBug(runs->scenario(number), absl::StrCat(stage.name, ":", number)))
         return true;
+      if (run.has_undeclared && run.violation.empty() && !expects_violation() &&
+          rechecked_.undeclared_run.empty() && first_.result.run.undeclared().empty())
+        NoteUndeclared(runs->scenario(number), absl::StrCat(stage.name, ":", number));
     }
     has_hunted_ = stage.open == nullptr;
     searched_.push_back(absl::StrCat(
@@ -296,6 +303,13 @@ class Rechecker {
     rechecked_.failing = std::move(other);
     rechecked_.failing_run = name;
     return true;
+  }
+
+  void NoteUndeclared(const scenario::Scenario& other, const std::string& name) {
+    const RunOutcome run = RunAttempt(protocol_, other).value_or(Attempt()).result.run;
+    if (run.undeclared().empty()) return;
+    rechecked_.undeclared_run = name;
+    rechecked_.undeclared = run.notes;
   }
 
   std::string Summary() const {
@@ -362,7 +376,9 @@ void TryEnding(const ProtocolDriver& protocol, const scenario::Scenario& scenari
     return;
   scenario::Scenario longer = scenario;
   longer.stops_midway = false;
-  const auto violation = RunAttempt(protocol, longer).value_or(Attempt()).result.run.violation;
+  const RunOutcome run = RunAttempt(protocol, longer).value_or(Attempt()).result.run;
+  const std::optional<Violation>& violation = run.violation;
+  if (scenario.is_strict && !run.undeclared().empty()) rechecked.undeclared = run.notes;
   if (!violation.has_value()) return;
   const std::string text = "The file ends while " + ran.open_at_end +
                            ", and if the run goes on, it violates " + violation->invariant +
@@ -373,29 +389,11 @@ void TryEnding(const ProtocolDriver& protocol, const scenario::Scenario& scenari
 
 // Adds the reasons why the check that found the failure may not have judged these runs.
 void AddDoubts(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-               SearchChoice::Depth depth, Rechecked& rechecked) {
+               Rechecked& rechecked) {
   const StoredCheck check = CheckOf(scenario);
   if (rechecked.stale.empty()) rechecked.stale = WhyCheckIsOff(protocol, check);
-  const OlderFileDoubt doubt = DoubtOlderFile(protocol, check, [&](Guarantee one) {
-    scenario::Scenario stricter = scenario;
-    stricter.guarantees.emplace().push_back(one);
-    auto attempt = RunAttempt(protocol, stricter);
-    if (attempt.ok() && stricter.flexible.has_value()) {
-      const Rechecked near = Rechecker(protocol, stricter, *attempt, {})
-                                 .Run(std::min(depth, SearchChoice::Depth::kNear));
-      if (near.failing.has_value()) attempt = RunAttempt(protocol, *near.failing);
-    }
-    return attempt.value_or(Attempt()).result.run.violation;
-  });
-  if (doubt.text.empty()) return;
-  if (!doubt.guarantee.has_value()) {
-    rechecked.doubt = doubt.text + R"( Otherwise add "limits": {} to the scenario.)";
-    return;
-  }
-  rechecked.doubt = doubt.text + R"( Otherwise add "guarantees": [] to the scenario.)";
-  if (scenario.finding.has_value() && LikelyFoundOlderFile(*doubt.guarantee) &&
-      rechecked.stale.empty())
-    rechecked.stale = std::exchange(rechecked.doubt, "");
+  if (const std::string doubt = DoubtAboutLimit(check); !doubt.empty())
+    rechecked.doubt = doubt + R"( Otherwise add "limits": {} to the scenario.)";
 }
 
 }  // namespace
@@ -475,16 +473,17 @@ bool AsksForRecovery(const scenario::Scenario& scenario) {
 
 // Why a violation after the last step does not count; empty if it does.
 std::string ExcuseAfterSteps(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                             const Violation& violation, const std::string& beyond) {
+                             const Violation& violation, const std::string& beyond,
+                             RunNotes& notes) {
   // A response belongs to the step that invoked its operation, however late it comes.
   if (!scenario.expect.violation.empty() || IsOfOwnResponse(scenario, violation)) return "";
   if (!beyond.empty()) return beyond;
   // Some correct systems repair a lost message only with the next request.
   constexpr Guarantee kIdle = Guarantee::kConvergesWhenIdle;
-  const bool is_declared =
-      protocol.guarantees().Has(kIdle) ||
-      std::ranges::count(scenario.guarantees.value_or(std::vector<Guarantee>()), kIdle) > 0;
-  if (violation.invariant != "convergence" || is_declared || AsksForRecovery(scenario)) return "";
+  if (violation.invariant != "convergence" || AsksForRecovery(scenario)) return "";
+  const GuaranteeWatch guarantees(protocol.guarantees().With(scenario.guarantees));
+  if (guarantees.Declares(kIdle)) return "";
+  if (guarantees.IsOn(kIdle)) notes.Note(CaveatKind::kUndeclaredViolation, EnumName(kIdle));
   return "To require it, end the file with `settle`, or declare the guarantee converges-when-idle.";
 }
 
@@ -546,19 +545,34 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
   attempt.result = *std::move(result);
   attempt.beyond = promises.Explain(attempt.result);
   const auto& violation = attempt.result.run.violation;
+  const Guarantees undeclared = attempt.result.run.undeclared();
   // Without the step that let r1 recover, the crash of r2 is one too many for correct code.
   attempt.is_excused = scenario.flexible.has_value() && !finding.is_beyond_fault_model &&
                        !attempt.beyond.empty() && violation.has_value();
   // The file has not asked for those steps, and correct code may fail in them.
   const std::string excuse = attempt.result.ran_on && violation.has_value()
-                                 ? ExcuseAfterSteps(protocol, scenario, *violation, attempt.beyond)
+                                 ? ExcuseAfterSteps(protocol, scenario, *violation, attempt.beyond,
+                                                    attempt.result.run.notes)
                                  : "";
   const bool is_beyond_steps = !excuse.empty();
   if (is_beyond_steps) {
     attempt.result.remarks.push_back("After the steps, the run violated " + violation->invariant +
                                      ", which does not count. " + excuse);
   }
-  if (attempt.is_excused || is_beyond_steps) attempt.result.run.violation.reset();
+  attempt.is_discounted = attempt.is_excused || is_beyond_steps;
+  if (attempt.is_discounted) attempt.result.run.violation.reset();
+  // What would not count if it were declared does not count now.
+  if (violation.has_value() || (!scenario.flexible.has_value() && !attempt.result.ran_on))
+    return attempt;
+  for (const Guarantee one : undeclared.List()) {
+    scenario::Scenario stricter = scenario;
+    stricter.guarantees = scenario.guarantees.With({{one}, Guarantees::All()});
+    if (!RunAttempt(protocol, stricter, without_defect).value_or(Attempt()).is_discounted) continue;
+    std::erase_if(attempt.result.run.notes.all, [one](const RunNote& note) {
+      return note.kind == EnumName(CaveatKind::kUndeclaredViolation) &&
+             note.subject == EnumName(one);
+    });
+  }
   return attempt;
 }
 
@@ -572,7 +586,7 @@ Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scen
     TryEnding(protocol, scenario, first.result, rechecked);
   }
   if (!first.result.run.violation.has_value() && !rechecked.failing.has_value())
-    AddDoubts(protocol, scenario, depth, rechecked);
+    AddDoubts(protocol, scenario, rechecked);
   return rechecked;
 }
 

@@ -44,6 +44,7 @@ struct Attempt {
   std::string beyond;  // how a failed run exceeded the fault model; empty if it did not
   // Replay has left the fault model, so the violation was taken out of `result`.
   bool is_excused = false;
+  bool is_discounted = false;  // the same, for that reason or because it came after the last step
 };
 // REQUIRES: `outputs` has no `observer`.
 absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
@@ -79,9 +80,12 @@ struct Rechecked {
   std::map<std::string, std::string> others;
   std::string stale;       // why the file no longer fits, and what to do; empty if it fits
   std::string warning;     // the same, if the search makes up for it
-  std::string doubt;       // see OlderFileDoubt. It keeps the outcome, but nothing may delete it
+  std::string doubt;       // see DoubtAboutLimit(). It keeps the outcome, but nothing may delete it
   std::string note;        // for the user; empty if the first run says all
   std::uint64_t runs = 0;  // besides the first
+  // The first run of the search that violated an undeclared guarantee: its name and its notes.
+  std::string undeclared_run;
+  RunNotes undeclared;
   std::map<std::string, std::uint64_t> old;  // the failing runs that `is_old` excused, by signature
 };
 // Whether a baseline has the failure of this run too.

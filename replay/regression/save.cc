@@ -190,7 +190,8 @@ void MarkAsFinding(const ProtocolDriver& protocol, const RunOutcome& run, Durati
       std::ranges::count(protocol.invariants(), finding.violation, &InvariantInfo::name) == 0;
   finding.is_beyond_fault_model = is_beyond_fault_model;
   finding.max_jump = max_jump;
-  if (run.guarantees.has_value()) failing.guarantees = run.guarantees;
+  if (run.guarantees.has_value())
+    failing.guarantees = failing.guarantees.With({Guarantees::Of(*run.guarantees)});
   if (LimitsOfThisProcess().has_value()) failing.limits = LimitsToStore(run.violation->invariant);
   // A library's default is only the value that its declaration happens to list first.
   if (NodesAreLibrary()) {

@@ -123,6 +123,8 @@ RunSpec ShortHunt::SpecOf(std::uint64_t number) const {
   settings.liveness_bound = cluster_.settings.liveness_bound;
   settings.network.ordered = cluster_.settings.network.ordered;
   settings.sabotage = cluster_.settings.sabotage;
+  settings.guarantees = cluster_.settings.guarantees;
+  settings.waives = cluster_.settings.waives;
   settings.version = cluster_.settings.version;
   settings.last_version = 0;
   const std::uint16_t identities = cluster_.settings.byzantine.WithoutTwins(cluster_.replicas);

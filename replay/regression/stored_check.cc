@@ -4,14 +4,11 @@
 #include <array>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
-#include "stampede/sim/guarantee_table.h"
-#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
 
@@ -21,14 +18,16 @@ StoredCheck CheckOf(const scenario::Scenario& scenario) {
   return {.invariant = finding.has_value() ? finding->violation : scenario.expect.violation,
           .kind = scenario.expect.kind,
           .is_assertion = !finding.has_value() || finding->is_assertion,
-          .guarantees = scenario.guarantees,
+          .guarantees = scenario.guarantees.declared,
           .limits = scenario.limits};
 }
 
-StoredCheck CheckOf(const Violation& violation, std::optional<std::vector<Guarantee>> guarantees,
+StoredCheck CheckOf(const Violation& violation,
+                    const std::optional<std::vector<Guarantee>>& guarantees,
                     std::optional<StoredLimits> limits) {
   return {violation.invariant, violation.kind,
-          violation.kind == kAssertionKind || IsClaim(violation), std::move(guarantees), limits};
+          violation.kind == kAssertionKind || IsClaim(violation),
+          Guarantees::Of(guarantees.value_or(std::vector<Guarantee>())), limits};
 }
 
 StoredCheck CheckOfFile(std::string_view text) {
@@ -50,6 +49,8 @@ bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check) 
   constexpr std::array<std::string_view, 7> kBuiltIn = {
       "", "exception", "exit", "wire-protocol", kLivelockName, kStormName, kScenarioName};
   const std::string& name = check.invariant;
+  // Reports turn some on, and then they are not listed.
+  if (!check.guarantees.empty() && ParseEnum<Guarantee>(name).has_value()) return false;
   return !check.is_assertion && !IsFatal(name) && std::ranges::count(kBuiltIn, name) == 0 &&
          std::ranges::count(protocol.invariants(), name, &InvariantInfo::name) == 0;
 }
@@ -58,9 +59,9 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
                           const std::optional<ProcessLimits>& limits) {
   if (HasLostInvariant(protocol, check))
     return "It violated " + check.invariant + ", but the protocol no longer has that invariant.";
-  for (const Guarantee one : check.guarantees.value_or(std::vector<Guarantee>())) {
-    if (!protocol.guarantees().Contradicts(one)) continue;
-    return "It needs the guarantee " + std::string(EnumName(one)) +
+  if (const Guarantees denied = check.guarantees & protocol.guarantees().declared.Opposites();
+      !denied.empty()) {
+    return "It needs the guarantee " + std::string(EnumName(denied.List()[0])) +
            ", but the program now declares the opposite. If that is right, remove the file.";
   }
   const std::string_view option = LimitBehind(check.invariant);
@@ -85,34 +86,14 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
   return "";
 }
 
-OlderFileDoubt DoubtOlderFile(
-    const ProtocolDriver& protocol, const StoredCheck& check,
-    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat,
-    const std::optional<ProcessLimits>& limits) {
-  if (const std::string_view option = LimitBehind(check.invariant);
-      !option.empty() && !check.limits.has_value()) {
-    const StoredLimits chosen = limits.value_or(ProcessLimits()).chosen;
-    if (option == kMemoryOption ? chosen.memory.has_value() : chosen.step_timeout.has_value())
-      return {};
-    return {"It exceeded " + std::string(option) +
-                ", but does not store that limit. If its hunt had that option, pass it again.",
-            std::nullopt};
-  }
-  // Binaries report no terms and get no lone requests, and their runs are slow.
-  if (check.guarantees.has_value() || StepsAreOpaque(protocol.vocabulary())) return {};
-  const Guarantees declared = protocol.guarantees();
-  for (const Guarantee one : GuaranteesBehind(check.invariant, check.kind)) {
-    if (declared.Has(one) || declared.Contradicts(one)) continue;
-    const std::optional<Violation> violation = repeat(one);
-    if (!violation.has_value() || violation->invariant != check.invariant ||
-        (!check.kind.empty() && violation->kind != check.kind))
-      continue;
-    return {absl::StrCat("It violates ", check.invariant, " only with the guarantee ",
-                         std::string(EnumName(one)),
-                         ", which the program does not declare. Declare it if it is true."),
-            one};
-  }
-  return {};
+std::string DoubtAboutLimit(const StoredCheck& check, const std::optional<ProcessLimits>& limits) {
+  const std::string_view option = LimitBehind(check.invariant);
+  const StoredLimits chosen = limits.value_or(ProcessLimits()).chosen;
+  if (option.empty() || check.limits.has_value() ||
+      (option == kMemoryOption ? chosen.memory.has_value() : chosen.step_timeout.has_value()))
+    return "";
+  return "It exceeded " + std::string(option) +
+         ", but does not store that limit. If its hunt had that option, pass it again.";
 }
 
 }  // namespace stampede::internal

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/stored_limits.h"
 
@@ -18,13 +17,13 @@ struct StoredCheck {
   std::string invariant = {};  // empty: no failure is stored
   std::string kind = {};       // empty: not known
   bool is_assertion = false;   // `invariant` may be none of the protocol's list
-  // Files of earlier releases have neither.
-  std::optional<std::vector<Guarantee>> guarantees = {};
-  std::optional<StoredLimits> limits = {};
+  Guarantees guarantees = {};
+  std::optional<StoredLimits> limits = {};  // files of earlier releases lack them
 };
 
 StoredCheck CheckOf(const scenario::Scenario& scenario);
-StoredCheck CheckOf(const Violation& violation, std::optional<std::vector<Guarantee>> guarantees,
+StoredCheck CheckOf(const Violation& violation,
+                    const std::optional<std::vector<Guarantee>>& guarantees,
                     std::optional<StoredLimits> limits = {});
 // Of the text of a trace or a scenario. Finds no failure in an invalid file.
 StoredCheck CheckOfFile(std::string_view text);
@@ -35,17 +34,10 @@ bool HasLostInvariant(const ProtocolDriver& protocol, const StoredCheck& check);
 std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& check,
                           const std::optional<ProcessLimits>& limits = LimitsOfThisProcess());
 
-// A file of an earlier release names only its invariant, so a run of it may pass for the wrong
-// reason.
-struct OlderFileDoubt {
-  std::string text;                    // names the guarantee or the limit; empty: no doubt
-  std::optional<Guarantee> guarantee;  // the undeclared one with which the run fails
-};
-// Call this for a run that has passed. `repeat` makes it again with one more guarantee.
-OlderFileDoubt DoubtOlderFile(
-    const ProtocolDriver& protocol, const StoredCheck& check,
-    absl::FunctionRef<std::optional<Violation>(Guarantee guarantee)> repeat,
-    const std::optional<ProcessLimits>& limits = LimitsOfThisProcess());
+// A file of an earlier release may not store the limit that it exceeded, so its run may pass for
+// the wrong reason. Says so, or returns "".
+std::string DoubtAboutLimit(const StoredCheck& check,
+                            const std::optional<ProcessLimits>& limits = LimitsOfThisProcess());
 
 }  // namespace stampede::internal
 

@@ -188,9 +188,13 @@ bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
               const ProtocolDriver& protocol) {
   if (FaultsOf(scenario).contains(cause)) return true;
   // Only the protocol tells an action from a timer.
-  scenario::Scenario without = scenario;
-  RemoveCause(cause, protocol, without);
-  return without != scenario;
+  return WithoutCause(scenario, cause, protocol) != scenario;
+}
+
+scenario::Scenario WithoutCause(scenario::Scenario scenario, std::string_view cause,
+                                const ProtocolDriver& protocol) {
+  RemoveCause(cause, protocol, scenario);
+  return scenario;
 }
 
 std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes) {
@@ -209,8 +213,7 @@ std::vector<std::string> NeededCauses(scenario::Scenario scenario, const Protoco
                                       const std::function<bool(const scenario::Scenario&)>& fails) {
   std::vector<std::string> needed;
   for (const std::string_view cause : AllCauses()) {
-    scenario::Scenario without = scenario;
-    RemoveCause(cause, protocol, without);
+    scenario::Scenario without = WithoutCause(scenario, cause, protocol);
     if (without == scenario || fails(without)) {
       scenario = std::move(without);
     } else {

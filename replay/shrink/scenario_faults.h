@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "stampede/core/node_id.h"
@@ -39,6 +40,8 @@ bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
 // The signature of a group. `story` is the signature of its SiteOf().
 std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes);
 
+scenario::Scenario WithoutCause(scenario::Scenario scenario, std::string_view cause,
+                                const ProtocolDriver& protocol);
 // The scenario with no causes but those in `kept`. A crash stays, but loses less or has no restart.
 scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
                                   const ProtocolDriver& protocol);

@@ -7,9 +7,27 @@
 
 namespace stampede::internal {
 
-void ReadGuaranteesAndLimits(ObjectReader& file, std::optional<std::vector<Guarantee>>& guarantees,
-                             std::optional<StoredLimits>& limits) {
-  file.Get("guarantees", guarantees);
+namespace {
+
+// "guarantees" without "waives" waives all others.
+StatedGuarantees ReadGuarantees(ObjectReader& file) {
+  std::vector<Guarantee> declared;
+  std::vector<Guarantee> waived;
+  const bool declares = file.Get("guarantees", declared);
+  const bool waives = file.Get("waives", waived);
+  return {Guarantees::Of(declared),
+          declares && !waives ? Guarantees::All() : Guarantees::Of(waived)};
+}
+
+void WriteGuarantees(const StatedGuarantees& stated, Json& file) {
+  const bool waives_all = stated.waived == Guarantees::All();
+  if (waives_all || !stated.declared.empty()) file["guarantees"] = ToJson(stated.declared.List());
+  if (!waives_all && stated != StatedGuarantees()) file["waives"] = ToJson(stated.waived.List());
+}
+
+}  // namespace
+
+void ReadLimits(ObjectReader& file, std::optional<StoredLimits>& limits) {
   const Json* json = file.Find("limits");
   if (json == nullptr) return;
   ObjectReader fields(*json, "/limits");
@@ -20,9 +38,7 @@ void ReadGuaranteesAndLimits(ObjectReader& file, std::optional<std::vector<Guara
   file.ReportError(fields.Finish());
 }
 
-void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guarantees,
-                              const std::optional<StoredLimits>& limits, Json& file) {
-  if (guarantees.has_value()) file["guarantees"] = ToJson(*guarantees);
+void WriteLimits(const std::optional<StoredLimits>& limits, Json& file) {
   if (!limits.has_value()) return;
   Json& json = file["limits"] = Json::object();
   if (limits->step_timeout.has_value())
@@ -31,7 +47,8 @@ void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guara
 }
 
 void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
-  ReadGuaranteesAndLimits(file, scenario.guarantees, scenario.limits);
+  scenario.guarantees = ReadGuarantees(file);
+  ReadLimits(file, scenario.limits);
   if (const Json* json = file.Find("flexible"); json != nullptr && *json != false) {
     scenario::Flexible& flexible = scenario.flexible.emplace();
     if (*json != true) {
@@ -60,7 +77,8 @@ void ReadFinding(ObjectReader& file, scenario::Scenario& scenario) {
 }
 
 void WriteFinding(const scenario::Scenario& scenario, Json& file) {
-  WriteGuaranteesAndLimits(scenario.guarantees, scenario.limits, file);
+  WriteGuarantees(scenario.guarantees, file);
+  WriteLimits(scenario.limits, file);
   if (const auto& flexible = scenario.flexible) {
     Json& json = file["flexible"];
     if (!flexible->holds.empty()) json["holds"] = flexible->holds;

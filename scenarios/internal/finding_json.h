@@ -11,11 +11,9 @@
 
 namespace stampede::internal {
 
-// "guarantees" and "limits", which a trace has beside its violation.
-void ReadGuaranteesAndLimits(ObjectReader& file, std::optional<std::vector<Guarantee>>& guarantees,
-                             std::optional<StoredLimits>& limits);
-void WriteGuaranteesAndLimits(const std::optional<std::vector<Guarantee>>& guarantees,
-                              const std::optional<StoredLimits>& limits, Json& file);
+// "limits", which a trace has beside its violation.
+void ReadLimits(ObjectReader& file, std::optional<StoredLimits>& limits);
+void WriteLimits(const std::optional<StoredLimits>& limits, Json& file);
 
 // Those, "flexible" and "finding".
 void ReadFinding(ObjectReader& file, scenario::Scenario& scenario);

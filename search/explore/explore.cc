@@ -305,6 +305,7 @@ absl::StatusOr<ExploreReport> Explore(const ProtocolDriver& protocol, const Expl
   report.entropy = options.entropy;
   report.cut_off = found.cut_off;
   report.undecided = found.undecided;
+  report.undeclared = (*nodes)->findings().guarantees.undeclared;
   const auto clients = static_cast<std::uint16_t>(operations->size());
   for (std::uint16_t client = 0; client < clients; ++client) {
     for (std::size_t i = 1; i <= (*operations)[client].size(); ++i) {

@@ -158,10 +158,12 @@ struct ExploreReport {
   std::string not_repeated = {};
   std::vector<std::string> merged = {};  // why different states may have been taken for one
   std::string unsaved = {};              // why the last checkpoint could not be stored
+  Guarantees undeclared = {};            // violated, and neither declared nor waived
 
   // Whether the search covered all schedules and found no violation.
   bool complete() const {
-    return !violation.has_value() && cut_off.empty() && !undecided && merged.empty();
+    return !violation.has_value() && cut_off.empty() && !undecided && merged.empty() &&
+           undeclared.empty();
   }
 };
 

@@ -27,7 +27,7 @@ concept Defined = requires {
 };
 }  // namespace internal
 
-template <class P, class Checks = typename InvariantsOf<P>::Type>
+template <class P, class Checks = typename internal::ChecksOf<P>::Type>
 class TypedExplorer final : public Explorer {
   static_assert(internal::Defined<P>,
                 "A search needs the definition of the protocol: include the header of its "

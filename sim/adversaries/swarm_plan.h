@@ -24,7 +24,7 @@ namespace stampede {
 struct SwarmShape {
   std::uint16_t replicas = 0;
   std::uint16_t clients = 0;
-  FaultBudget budget;
+  FaultBudget budget = {.crashes = 0, .restarts = false};
   std::uint8_t message_types = 0;
   Duration window;
   bool beyond_fault_model = false;  // disks may lose more than protocols are built to survive

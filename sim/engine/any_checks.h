@@ -45,16 +45,22 @@ class AnyChecks {
   // With an excuse the violation does not count, and the run ends undecided.
   virtual std::optional<internal::Excuse> ExcuseFor(const Violation&) const { return std::nullopt; }
   virtual void AddNotes(internal::RunNotes&) const {}
+  // Whether the violation rests on a fault that the protocol has not declared that it survives.
+  // If it counts, this may add details.
+  virtual bool HaltsInstead(Violation&) { return false; }
 
   // For the exam: whether this liveness invariant or part of the exam is on, and what it watches.
   virtual bool Demands(std::string_view /*name*/) const { return false; }
   virtual Agreement AgreementIn(const AnyWorld&) { return {}; }
+  // Restarts the deadline of liveness, after the run has waited for an undeclared guarantee.
+  virtual void GrantTime(Time /*now*/) {}
 
   // For the idle check. While the cluster `is_busy`, the answer is false.
-  virtual bool ComparesReplicas() const { return false; }
+  virtual bool ComparesReplicas(const AnyWorld&) const { return false; }
   virtual bool HaveConvergedWhileIdle(const AnyWorld&, bool /*is_busy*/) { return true; }
 
-  virtual Guarantees guarantees() const { return {}; }  // that the protocol declares
+  virtual StatedGuarantees guarantees() const { return {}; }  // as the protocol states them
+  virtual internal::GuaranteeWatch GuaranteesOfRun() const { return {}; }  // as they are now
   virtual void AddGuaranteeUse(internal::GuaranteeUse&) const {}
 
   // For hunts. See ClientHistory::SetBrief().

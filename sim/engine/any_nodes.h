@@ -128,6 +128,8 @@ class AnyNodes {
 
   // Makes the next operation of the exam. `has_copies`: the network has copied some message.
   virtual Question NextQuestion(bool has_copies) = 0;
+  // ClientState::awaited (harness/client.h). Null if the protocol has its own clients.
+  virtual std::optional<NodeId>* AwaitedBy(std::uint16_t client) = 0;
 
   // --- For reports.
   virtual std::size_t StatusOf(std::size_t slot) const = 0;  // REQUIRES: the protocol has statuses

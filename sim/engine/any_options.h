@@ -53,6 +53,8 @@ class AnyOptions {
   virtual FaultBudget Budget() const = 0;
   virtual FaultBudget GroupBudget(const ReplicaGroup& group) const = 0;
   virtual Duration Timeout() const = 0;
+  // Whether the workload's consistency model allows what the saboteur does.
+  virtual bool Allows(Sabotage sabotage) const = 0;
   // The text of a client's index-th operation under this salt of the workload; "" if unknown.
   virtual std::string ShowDrawnOperation(std::uint64_t /*salt*/, std::uint16_t /*client*/,
                                          std::uint64_t /*index*/) const {

@@ -13,7 +13,6 @@
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/waits.h"
-#include "stampede/sim/guarantee_table.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -257,7 +256,8 @@ void CheckedRun::Examine(bool is_quiet) {
 
 bool CheckedRun::IsIdleCheckDue() const {
   return world_->settings().idle_faults > Duration() && !world_->idles() &&
-         checks_->ComparesReplicas();
+         checks_->GuaranteesOfRun().IsOn(Guarantee::kConvergesWhenIdle) &&
+         checks_->ComparesReplicas(*world_);
 }
 
 void CheckedRun::EndFaults() {
@@ -272,7 +272,8 @@ void CheckedRun::EndFaultsUnrecorded() {
 // Called when no event is left.
 void CheckedRun::HealOrEnd() {
   if (!world_->healed()) return EndFaultsUnrecorded();
-  if (auto violation = post_recovery_.CheckSilence(*world_)) return Violate(*std::move(violation));
+  if (auto violation = post_recovery_.CheckSilence(*world_, *checks_))
+    return Violate(*std::move(violation));
   if (post_recovery_.is_under_way() && AdvanceBefore(AnyWorld::kForever))
     return;  // a timer was released
   const bool was_settled = settled();
@@ -302,6 +303,8 @@ void CheckedRun::ViolateNow(std::string_view invariant, std::string summary,
 
 void CheckedRun::Violate(Violation violation) {
   // The parent of a process expects a step that has ended it to be reported.
+  if (!ended() && !IsFatal(violation.invariant) && checks_->HaltsInstead(violation))
+    return EndWith(Ending::kHalted);
   if (const auto excuse = checks_->ExcuseFor(violation);
       excuse.has_value() && !IsFatal(violation.invariant)) {
     outcome_.notes.Note(excuse->kind, excuse->subject);
@@ -329,28 +332,22 @@ void CheckedRun::Violate(Violation violation) {
   outcome_.ending = Ending::kViolation;
 }
 
-void CheckedRun::NoteGuarantees(Violation& violation) {
-  outcome_.guarantees.reset();
-  const Guarantees declared = checks_->guarantees();
-  const Guarantees on = declared.With(world_->settings().guarantees);
-  internal::GuaranteeUse use;  // a part declares its own
+internal::GuaranteeUse CheckedRun::UseOfGuarantees() const {
+  internal::GuaranteeUse use;
   checks_->AddGuaranteeUse(use);
-  // A client that waits for a lone request changes the run, so any violation may depend on that.
-  internal::GuaranteeUse waits;
-  post_recovery_.AddGuaranteeUse(waits);
-  Guarantees needed = waits.checked;
-  for (const Guarantee one : internal::GuaranteesBehind(violation.invariant, violation.kind)) {
-    if (on.Has(one) || use.checked.Has(one)) needed.Add(one);
-  }
-  const std::vector<Guarantee> list = internal::AsList(needed);
-  if (!list.empty() || !internal::GuaranteesBehind(violation.invariant).empty())
-    outcome_.guarantees = list;
-  const bool is_of_part = violation.invariant.find('.') != std::string::npos;
-  for (const Guarantee one : list) {
-    if (declared.Has(one) || is_of_part) continue;
+  idle_.AddGuaranteeUse(use);
+  post_recovery_.AddGuaranteeUse(use);
+  return use;
+}
+
+void CheckedRun::NoteGuarantees(Violation& violation) {
+  const Guarantees failed = UseOfGuarantees().failed;
+  const Guarantees of_program = failed & checks_->guarantees().declared;
+  const Guarantees of_run = failed & world_->settings().stated_guarantees().declared;
+  if (!(of_program | of_run).empty()) outcome_.guarantees = (of_program | of_run).List();
+  for (const Guarantee one : (of_run - of_program).List()) {
     violation.details.push_back("this run checks the guarantee " + std::string(EnumName(one)) +
-                                R"(, which the program does not declare: see "guarantees" in )"
-                                "docs/regression-tests.md");
+                                ", which the program does not declare");
   }
 }
 
@@ -406,12 +403,7 @@ void CheckedRun::SayWhatWaits(Violation& violation) const {
                     " until they outlast a round trip");
   }
   if (violation.invariant == "convergence" && world_->workload().is_idle_since_healing())
-    lines.push_back(std::string("no client has sent a new request since healing") +
-                    (checks_->guarantees()
-                             .With(world_->settings().guarantees)
-                             .Has(Guarantee::kConvergesWhenIdle)
-                         ? ", and the protocol guarantees converges-when-idle"
-                         : ""));
+    lines.emplace_back("no client has sent a new request since healing");
   if (post_recovery_.is_under_way()) {
     lines.push_back(
         "the post-recovery check found this: the cluster had recovered, and was left idle for up "
@@ -433,24 +425,13 @@ void CheckedRun::AddNotesOnReports(bool is_complete, internal::RunNotes& notes) 
       !(running - nodes.NewestMembers(running)).empty())
     notes.Note(CaveatKind::kNonVoters);
 
-  internal::GuaranteeUse use;
-  checks_->AddGuaranteeUse(use);
-  post_recovery_.AddGuaranteeUse(use);
-  const Guarantees on = checks_->guarantees().With(world_->settings().guarantees);
-  if (idle_.has_compared()) use.Applies(Guarantee::kConvergesWhenIdle, on);
-  // A run that completes shows that the replicas could converge, and that requests made them.
-  if (is_complete && idle_.stayed_apart() && !on.Has(Guarantee::kConvergesWhenIdle))
-    notes.Note(CaveatKind::kApartWhenIdle);
-  if (use.has_unequal_commits) notes.Note(CaveatKind::kUnequalCommits);
-  if (use.has_applied_twice) notes.Note(CaveatKind::kAppliedTwice);
-  if (use.shares_term) notes.Note(CaveatKind::kSharedTerm);
-  for (std::size_t i = 0; i < EnumCount<Guarantee>(); ++i) {
-    const auto one = static_cast<Guarantee>(i);
-    if (use.off.Has(one)) notes.Note(CaveatKind::kUndeclared, EnumName(one));
-    // That one mostly says what not to check.
-    if (on.Has(one) && one != Guarantee::kTermsRestartWithEpochs)
-      notes.Note(CaveatKind::kUncheckedGuarantee, EnumName(one), use.checked.Has(one));
-  }
+  // That one mostly says what not to check.
+  const Guarantees declared =
+      checks_->guarantees().With(world_->settings().stated_guarantees()).declared -
+      Guarantees{Guarantee::kTermsRestartWithEpochs};
+  const Guarantees checked = UseOfGuarantees().checked;
+  for (const Guarantee one : declared.List())
+    notes.Note(CaveatKind::kUncheckedGuarantee, EnumName(one), checked.Has(one));
 }
 
 RunOutcome CheckedRun::outcome() const {
@@ -463,11 +444,16 @@ RunOutcome CheckedRun::outcome() const {
   outcome.undecided = !outcome.violation.has_value() &&
                       (outcome.ending == Ending::kExcused || checks_->undecided());
   checks_->AddNotes(outcome.notes);
-  if (outcome.ending == Ending::kDone || outcome.halted())
-    post_recovery_.AddNotes(*world_, *checks_, outcome.notes);
+  if (outcome.ending == Ending::kDone || outcome.halted()) post_recovery_.AddNotes(outcome.notes);
   if (outcome.halted() && world_->healed())
     WhoMustProgress::NoteExcuse(world_->nodes(), world_->up(), world_->connectivity(),
                                 outcome.notes);
+  const Guarantees undeclared = UseOfGuarantees().undeclared;
+  for (const Guarantee one : undeclared.List()) {
+    // Whoever waives a guarantee has waived its stricter forms too.
+    if (!(undeclared - Guarantees{one}).WithStricter().Has(one))
+      outcome.notes.Note(internal::CaveatKind::kUndeclaredViolation, EnumName(one));
+  }
   if (!outcome.violation.has_value())
     AddNotesOnReports(outcome.ending == Ending::kDone, outcome.notes);
   for (internal::RunNote& note : outcome.notes.all)

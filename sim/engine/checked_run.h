@@ -95,6 +95,7 @@ class CheckedRun {
   void Examine(bool is_quiet);
   void HealOrEnd();
   void AddNotesOnReports(bool is_complete, internal::RunNotes& notes) const;
+  internal::GuaranteeUse UseOfGuarantees() const;
   void NoteGuarantees(Violation& violation);
   void SayWhatWaits(Violation& violation) const;
   void Violate(Violation violation);

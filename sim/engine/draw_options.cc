@@ -369,6 +369,7 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   run.calm_events = shape.calm_events * CountReplicatedGroups(options.layout()) *
                     std::max<std::uint64_t>(1, (options.shape().replicas + sizes.clients) / 6);
   run.guarantees = settings.guarantees;
+  run.waives = settings.waives;
   run.guess_roles = strategy != Strategy::kSwarm &&
                     (settings.guess_roles ||
                      (!facts.vocabulary.summarizes && Chance(Draw(key, 13), kMillion / 8 * 7)));

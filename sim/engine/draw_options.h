@@ -35,9 +35,10 @@ struct AnyHuntSettings {
   bool checks_liveness = true;  // so a run needs timers with which P promises it
   // With a layout: the sizes that are not drawn. `replicas` counts only if `fixed.replicas`.
   GroupSizes groups = {};
-  bool guess_roles = false;    // even if the protocol has Summarize
-  bool has_liars = false;      // the Budget of some cluster size has `byzantine`
-  Guarantees guarantees = {};  // see RunSettings
+  bool guess_roles = false;                // even if the protocol has Summarize
+  bool has_liars = false;                  // the Budget of some cluster size has `byzantine`
+  std::vector<Guarantee> guarantees = {};  // for both see RunSettings
+  std::vector<Guarantee> waives = {};
 };
 
 // The strategy that makes the run of `seed`. If the settings rule out the one that the seed names,

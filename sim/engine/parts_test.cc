@@ -146,7 +146,7 @@ TEST(Swarm, AsksInAnyOrderGiveTheSameAnswers) {
 TEST(Swarm, CrashesAtMostAsManyAsTheProtocolTolerates) {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     SwarmAdversary swarm;
-    const SwarmShape shape{5, 1, {.crashes = 2}, 2, Milliseconds(10)};
+    const SwarmShape shape{5, 1, {.crashes = 2, .restarts = false}, 2, Milliseconds(10)};
     swarm.Start(seed, shape);
     const std::array<std::uint64_t, 6> steps{};
     std::vector<NodeId> victims;
@@ -205,7 +205,7 @@ TEST(Swarm, LosesOfADiskWhatTheProtocolPromisesToSurviveUnlessAskedForMore) {
 
 TEST(Swarm, AClientThatCrashesAlwaysStartsAgain) {
   const std::array<std::uint64_t, 6> steps{};
-  SwarmShape shape{3, 2, {.crashes = 1}, 2, Milliseconds(10)};
+  SwarmShape shape{3, 2, {.crashes = 1, .restarts = false}, 2, Milliseconds(10)};
   for (const bool promised : {true, false}) {
     shape.budget.client_crashes = promised;
     int crashes = 0;

@@ -7,6 +7,8 @@
 namespace stampede::internal {
 namespace {
 
+constexpr Guarantee kIdle = Guarantee::kConvergesWhenIdle;
+
 bool AwaitsRestart(const AnyWorld& world) {
   return std::ranges::any_of(ReplicaSet::First(world.slots().replicas),
                              [&](NodeId id) { return world.WillRestart(id); });
@@ -18,22 +20,27 @@ void IdleCheck::Advance(CheckedRun& run) {
   // Storms are reported only after healing, and virtual time may hardly pass in one.
   constexpr std::uint64_t kMaxIdleSteps = 50'000;
   const AnyWorld& world = run.any_world();
-  const Duration wait(world.settings().liveness_bound.microseconds() / 4);
-  if (last_step_ == 0) {
+  const bool begins = last_step_ == 0;
+  if (begins) guarantees_ = run.any_checks().GuaranteesOfRun();
+  // Under a declaration, the replicas get the liveness bound after healing.
+  const bool is_declared = guarantees_.Declares(kIdle);
+  const std::int64_t quarter = world.settings().liveness_bound.microseconds() / 4;
+  const Duration wait(is_declared ? quarter : 5 * quarter);
+  if (begins) deadline_ = world.idle_faults_end() + wait;
+  if (begins || (!is_declared && world.now() >= renewal_)) {
     last_step_ = world.steps() + kMaxIdleSteps;
-    deadline_ = world.idle_faults_end() + wait;
+    renewal_ = world.now() + Duration(quarter / 4);
   }
+  if (world.steps() >= last_step_) return Heal(run, /*has_waited=*/false);
   // The faults end with the first window that begins at that time or later.
   const Time calm = world.idle_faults_end() + world.settings().window;
-  // Frequent heartbeats may use up the steps too.
-  if (world.steps() >= last_step_)
-    return Heal(run, /*has_waited=*/world.now() >= calm + world.nodes().Timeout() * 2);
   if (world.now() < calm) return static_cast<void>(run.AdvanceBefore(calm));
 
   const bool awaits_restart = AwaitsRestart(world);
   if (awaits_restart) deadline_ = world.now() + wait;
   const bool is_busy = awaits_restart || world.SomeWaitingClient().has_value();
   has_compared_ = !is_busy;
+  if (has_compared_) guarantees_.NoteChecked(kIdle);
   if (run.any_checks().HaveConvergedWhileIdle(world, is_busy)) {
     run.Do(HealAll{});
   } else if (world.now() > deadline_ || !run.AdvanceBefore(AnyWorld::kForever)) {
@@ -44,9 +51,8 @@ void IdleCheck::Advance(CheckedRun& run) {
 // The replicas have not converged. An operation that is still open may be the reason, and may need
 // other requests to get its response.
 void IdleCheck::Heal(CheckedRun& run, bool has_waited) {
-  stayed_apart_ = has_compared_ && has_waited;
-  const Guarantees on = run.any_checks().guarantees().With(run.any_world().settings().guarantees);
-  const bool stays_idle = has_compared_ && on.Has(Guarantee::kConvergesWhenIdle);
+  const bool stays_idle =
+      has_compared_ && (has_waited || guarantees_.Declares(kIdle)) && guarantees_.Fails(kIdle);
   run.Do(HealAll{stays_idle ? HealAll::How::kWithoutRequests : HealAll::How::kNow});
 }
 

@@ -2,17 +2,18 @@
 // sends one more, and that repairs a backup which catches up only with the next write.
 //
 //   1. The clients stop, while the faults of nodes and links stay as they are.
-//   2. The faults end, and the replicas get a quarter of the liveness bound to converge.
+//   2. The faults end, and the replicas get time to converge.
 //   3. The run heals.
 //
-// All that comes before healing, so it takes no time from any deadline of recovery. It gives no
-// verdict itself. If the replicas stay apart under the guarantee converges-when-idle, the run heals
+// All that comes before healing, so it takes no time from any deadline of recovery. This is the
+// guarantee converges-when-idle. If it is declared and the replicas stay apart, the run heals
 // without further requests, and `convergence` judges it as it does a scenario that settles.
 #ifndef STAMPEDE_SIM_POST_RECOVERY_IDLE_CHECK_H_
 #define STAMPEDE_SIM_POST_RECOVERY_IDLE_CHECK_H_
 
 #include <cstdint>
 
+#include "stampede/core/reports/guarantees.h"
 #include "stampede/core/time.h"
 
 namespace stampede {
@@ -26,17 +27,16 @@ class IdleCheck {
   // Advances the run by one step at most, or heals it. REQUIRES: its World idles.
   void Advance(CheckedRun& run);
 
-  bool has_compared() const { return has_compared_; }
-  // Whether they still differed when their time was over.
-  bool stayed_apart() const { return stayed_apart_; }
+  void AddGuaranteeUse(GuaranteeUse& use) const { guarantees_.AddTo(use); }
 
  private:
   void Heal(CheckedRun& run, bool has_waited);
 
+  GuaranteeWatch guarantees_;
   Time deadline_;
+  Time renewal_;  // when the run gets more steps
   std::uint64_t last_step_ = 0;
   bool has_compared_ = false;
-  bool stayed_apart_ = false;
 };
 
 }  // namespace internal

@@ -2,22 +2,27 @@
 
 #include <utility>
 
-#include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/any_world.h"
 
 namespace stampede::internal {
 
-std::optional<LoneRequests::Silence> LoneRequests::Advance(AnyWorld& world, bool is_quiet) {
-  if (!is_quiet && world.latest_node() == NodeId::Client(client_)) FollowClient(world);
-  if (silent_.has_value() && replied_.Contains(*silent_))
-    return Silence{*silent_, Guarantee::kLoneRequests};
-  if (!asked_.has_value() || (!is_quiet && world.now() <= deadline_)) return std::nullopt;
-  if (owed_.has_value()) return Silence{*asked_, *owed_};
-  if (std::exchange(is_probing_, false)) {
-    silent_ = asked_;
-    world.ReleaseTimers();
-  }
-  return std::nullopt;
+std::optional<LoneRequests::Silence> LoneRequests::Advance(AnyWorld& world,
+                                                           GuaranteeWatch& guarantees,
+                                                           bool is_quiet) {
+  using enum Guarantee;
+  if (!is_quiet && world.latest_node() == NodeId::Client(client_)) FollowClient(world, guarantees);
+  if (silent_.has_value() && replied_.Contains(*silent_) && guarantees.Fails(kLoneRequests))
+    return Silence{*silent_, kLoneRequests};
+  if (!asked_.has_value() || !deadline_.has_value() || (!is_quiet && world.now() <= *deadline_))
+    return std::nullopt;
+  const NodeId node = *asked_;
+  if (replied_.Contains(node) && guarantees.Fails(kLoneRequests)) return {{node, kLoneRequests}};
+  if (guarantees.Fails(kEveryNodeResponds)) return {{node, kEveryNodeResponds}};
+  has_probed_ = true;
+  silent_ = node;
+  deadline_.reset();
+  world.ReleaseTimers();
+  return {{node, std::nullopt}};
 }
 
 void LoneRequests::Excuse(AnyWorld& world) {
@@ -27,12 +32,11 @@ void LoneRequests::Excuse(AnyWorld& world) {
 
 void LoneRequests::StopWaiting(AnyWorld& world) {
   asked_.reset();
-  owed_.reset();
-  is_probing_ = false;
+  deadline_.reset();
   world.ReleaseTimers();
 }
 
-void LoneRequests::FollowClient(AnyWorld& world) {
+void LoneRequests::FollowClient(AnyWorld& world, GuaranteeWatch& guarantees) {
   if (world.input() == InputKind::kReceive) {
     const NodeId from = MessageName::Unpack(world.cause().packed_name).from;
     if (!from.is_client()) replied_.Add(from);
@@ -40,8 +44,7 @@ void LoneRequests::FollowClient(AnyWorld& world) {
   // A client ignores a late reply to an earlier request, and has no effects then.
   const auto effects = world.nodes().turn().effects();
   if (effects.empty()) return;
-  if (asked_.has_value())
-    (world.input() == InputKind::kExpire ? timed_out_ : replied_).Add(*asked_);
+  if (asked_.has_value() && world.input() != InputKind::kExpire) replied_.Add(*asked_);
   StopWaiting(world);
   // An idle client makes final reads, which have their own check.
   if (!world.IsWaiting(client_)) return;
@@ -52,28 +55,14 @@ void LoneRequests::FollowClient(AnyWorld& world) {
   }
   if (!asked_.has_value()) return;
   using enum Guarantee;
-  if (guarantees_.Has(kEveryNodeResponds)) checked_.Add(owed_.emplace(kEveryNodeResponds));
-  if (guarantees_.Has(kLoneRequests)) {
-    checked_.Add(kLoneRequests);
-    if (replied_.Contains(*asked_)) owed_ = kLoneRequests;
-    is_probing_ = !owed_.has_value() && !std::exchange(has_probed_, true);
-  }
-  if (!owed_.has_value() && !is_probing_) return;
+  guarantees.NoteChecked(kLoneRequests);
+  guarantees.NoteChecked(kEveryNodeResponds);
+  const bool waits = guarantees.IsOn(kEveryNodeResponds) ||
+                     (guarantees.IsOn(kLoneRequests) &&
+                      (replied_.Contains(*asked_) || !std::exchange(has_probed_, true)));
+  if (!waits) return;
   deadline_ = world.now() + patience_;
   world.HoldTimersOf(client_);
-}
-
-void LoneRequests::AddGuaranteeUse(GuaranteeUse& use) const {
-  for (const Guarantee one : {Guarantee::kLoneRequests, Guarantee::kEveryNodeResponds}) {
-    if (checked_.Has(one)) use.checked.Add(one);
-  }
-}
-
-void LoneRequests::AddNotes(const AnyWorld& world, RunNotes& notes) const {
-  for (const NodeId node : timed_out_) {
-    notes.Note(replied_.Contains(node) ? CaveatKind::kLoneRequest : CaveatKind::kSilentNode,
-               world.nodes().layout().NameOf(node));
-  }
 }
 
 }  // namespace stampede::internal

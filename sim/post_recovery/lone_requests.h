@@ -2,9 +2,8 @@
 // cluster.
 //
 // A client retries, and moves on to another node. That hides a node that replies only when later
-// requests fill its batch, and one that never replies. Correct systems may do both, so by default a
-// request that times out is only noted. If the system guarantees a reply, the client's timers are
-// held until it comes, and a long silence is a violation.
+// requests fill its batch, and one that never replies. So the client's timers are held until the
+// reply comes, and a long silence violates lone-requests or every-node-responds.
 #ifndef STAMPEDE_SIM_POST_RECOVERY_LONE_REQUESTS_H_
 #define STAMPEDE_SIM_POST_RECOVERY_LONE_REQUESTS_H_
 
@@ -14,7 +13,6 @@
 #include "stampede/core/node_id.h"
 #include "stampede/core/reports/guarantees.h"
 #include "stampede/core/time.h"
-#include "stampede/sim/run_notes.h"
 
 namespace stampede {
 
@@ -24,41 +22,32 @@ namespace internal {
 
 class LoneRequests {
  public:
-  // `patience` is how long a guaranteed reply may take. REQUIRES: no fault lasts.
-  LoneRequests(std::uint16_t client, Guarantees guarantees, Duration patience)
-      : client_(client), guarantees_(guarantees), patience_(patience) {}
+  // `patience` is how long a reply may take. REQUIRES: no fault lasts.
+  LoneRequests(std::uint16_t client, Duration patience) : client_(client), patience_(patience) {}
 
   struct Silence {
     NodeId node;
-    Guarantee guarantee;  // that it breaks
+    std::optional<Guarantee> fails;  // empty: the run goes on
   };
-  // Call after each step, and with `is_quiet` when no event is left.
-  std::optional<Silence> Advance(AnyWorld& world, bool is_quiet);
+  // Call after each step, and with `is_quiet` when no event is left. Returns a value when the
+  // client has waited in vain, or when that turns out to be a violation.
+  std::optional<Silence> Advance(AnyWorld& world, GuaranteeWatch& guarantees, bool is_quiet);
   // Forgets what is open. A change of leader may lose a request, or make a node respond.
   void Excuse(AnyWorld& world);
 
-  Duration patience() const { return patience_; }
-  void AddGuaranteeUse(GuaranteeUse& use) const;
-  void AddNotes(const AnyWorld& world, RunNotes& notes) const;
-
  private:
-  void FollowClient(AnyWorld& world);
+  void FollowClient(AnyWorld& world, GuaranteeWatch& guarantees);
   void StopWaiting(AnyWorld& world);
 
   std::uint16_t client_;
-  Guarantees guarantees_;
   Duration patience_;
-  std::optional<NodeId> asked_;    // it has not replied to the open request
-  std::optional<Guarantee> owed_;  // that requires the reply
-  Time deadline_;                  // of that
-  // One node that has not replied so far is waited for, too. It may ignore all clients, so it
-  // breaks kLoneRequests only if it replies later.
-  bool is_probing_ = false;
+  std::optional<NodeId> asked_;   // it has not replied to the open request
+  std::optional<Time> deadline_;  // if the client waits for that reply
+  // A node that has not replied so far may ignore all clients. It violates lone-requests only if it
+  // replies later, and for that guarantee the client waits for just one such node.
   bool has_probed_ = false;
   std::optional<NodeId> silent_;
-  ReplicaSet timed_out_;  // a request to them has
   ReplicaSet replied_;
-  Guarantees checked_;
 };
 
 }  // namespace internal

@@ -13,7 +13,7 @@
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/post_recovery/lone_requests.h"
-#include "stampede/sim/traits_of_runs.h"
+#include "stampede/sim/post_recovery/roll_call.h"
 
 namespace stampede {
 namespace {
@@ -84,11 +84,12 @@ class PostRecoveryCheck::Sitting {
       client_ = ChooseClient(world);
     if (client_.has_value()) question_ = world.nodes().NextQuestion(world.LatestCopy() > 0);
     has_questions_ = question_.is != Question::Is::kNone;
-    // The messages of a binary's client are TCP segments, and not requests.
-    if (has_questions_ && is_calm_ && !StepsAreOpaque(world.nodes().facts().vocabulary)) {
-      // Liveness grants each operation half of its bound.
-      lone_.emplace(*client_, checks.guarantees().With(settings.guarantees),
-                    Duration(bound_.microseconds() / 4));
+    guarantees_ = checks.GuaranteesOfRun();
+    if (has_questions_ && is_calm_) {
+      roll_call_ = internal::RollCall(world.nodes().NewestMembers(world.up()) & world.up());
+      // Only the kernel's nodes have no summary. Their clients send TCP segments, and not requests.
+      const ProtocolFacts& facts = world.nodes().facts();
+      if (!facts.has_sockets || facts.vocabulary.summarizes) lone_.emplace(*client_, patience());
     }
     has_writes_ =
         question_.owes_writes && checks.Demands(kExamWritesName) && checks.Demands(kConvergence);
@@ -113,37 +114,35 @@ class PostRecoveryCheck::Sitting {
   }
 
   std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
-    if (auto violation = WatchRequests(world, is_quiet)) return violation;
+    if (auto violation = WatchRequests(world, checks, is_quiet)) return violation;
     if (checks.halted()) {
       is_over_ = true;
       world.ReleaseTimers();
     } else if (stage_.idles) {
       return Idle(world, checks, is_quiet);
     } else if (question_.is != Question::Is::kNone) {
-      return AskOn(world);
+      return AskOn(world, checks);
     } else {
       is_over_ = checks.settled();
     }
     return std::nullopt;
   }
   bool is_over() const { return is_over_; }
-  const std::optional<internal::LoneRequests>& lone() const { return lone_; }
+  const internal::GuaranteeWatch& guarantees() const { return guarantees_; }
 
-  std::optional<Violation> WatchRequests(AnyWorld& world, bool is_quiet) {
+  std::optional<Violation> WatchRequests(AnyWorld& world, AnyChecks& checks, bool is_quiet) {
     if (!lone_.has_value() || stage_.idles) return std::nullopt;
     if (NoteTerms(world, world.up())) lone_->Excuse(world);
-    const auto silence = lone_->Advance(world, is_quiet);
+    const auto silence = lone_->Advance(world, guarantees_, is_quiet);
     if (!silence.has_value()) return std::nullopt;
-    const std::string guarantee(EnumName(silence->guarantee));
-    Violation violation = Violated(
-        world, kProgress,
-        silence->node.ToString() + " has not replied to a request that was sent once, " +
-            (is_quiet ? "and no message or timer is pending" : "although its client waited for it"),
-        kExamAnswersName);
-    violation.details.back() = "if the system is right to do so, do not declare " + guarantee;
-    violation.kind = guarantee;
-    violation.nodes = {silence->node};
-    return violation;
+    if (!silence->fails.has_value()) {
+      Postpone(checks, world.now());
+      return std::nullopt;
+    }
+    return Silence(world, silence->node, *silence->fails,
+                   std::string(" has not replied to a request that was sent once, ") +
+                       (is_quiet ? "and no message or timer is pending"
+                                 : "although its client waited for it"));
   }
 
   void Count(internal::JudgedSink sink) const {
@@ -200,8 +199,7 @@ class PostRecoveryCheck::Sitting {
     asked_at_ = std::max(now, idle_until_);
     // Liveness grants half of its bound from the time that it is told.
     checks.Disturb(asked_at_ + Duration(bound_.microseconds() / 2));
-    world.Ask(*client_, asked_at_, 0);
-    return std::nullopt;
+    return Ask(world, checks, asked_at_, 0);
   }
 
   std::optional<Violation> Watch(const AnyWorld& world, const Agreement& agreement) {
@@ -222,6 +220,10 @@ class PostRecoveryCheck::Sitting {
       return std::nullopt;
     agreement_.Stir(now, span_, deadline);
     if (!agreement_.NeverStays(deadline, is_calm_)) return std::nullopt;
+    if (!guarantees_.Fails(Guarantee::kConvergence)) {
+      watches_digests_ = false;
+      return std::nullopt;
+    }
     return Violated(world, kConvergence,
                     Show(agreement.replicas) + " agree only for a while, and then differ again",
                     kExamRestName);
@@ -241,7 +243,7 @@ class PostRecoveryCheck::Sitting {
     return !(leaders - std::exchange(leaders_, leaders)).empty() || changes;
   }
 
-  std::optional<Violation> AskOn(AnyWorld& world) {
+  std::optional<Violation> AskOn(AnyWorld& world, AnyChecks& checks) {
     const Time now = world.now();
     if (world.workload().IsExcused(*client_)) question_ = {};
     if (question_.is == Question::Is::kNone || world.IsWaiting(*client_) ||
@@ -263,8 +265,46 @@ class PostRecoveryCheck::Sitting {
     // The pause grows, so that a system that is stuck takes few steps until the bound.
     const Duration pause = std::min(Duration(timeout_.microseconds() / 4 * attempts_),
                                     Duration(bound_.microseconds() / 16));
-    if (question_.is != Question::Is::kNone) world.Ask(*client_, now + pause, attempts_++);
+    if (question_.is == Question::Is::kNone) return std::nullopt;
+    return Ask(world, checks, now + pause, attempts_++);
+  }
+
+  std::optional<Violation> Ask(AnyWorld& world, AnyChecks& checks, Time at, std::int64_t attempts) {
+    constexpr Guarantee kResponds = Guarantee::kEveryNodeResponds;
+    if (std::optional<NodeId>* const awaited = world.nodes().AwaitedBy(*client_)) {
+      // LoneRequests has judged the previous request, if it can see requests.
+      if (lone_.has_value()) awaited->reset();
+      const std::optional<NodeId> silent = roll_call_.Next(*awaited);
+      if (awaited->has_value()) guarantees_.NoteChecked(kResponds);
+      if (silent.has_value() && guarantees_.Fails(kResponds)) {
+        return Silence(world, *silent, kResponds,
+                       " has not responded to several requests in a row");
+      }
+      if (!guarantees_.IsOn(kResponds)) awaited->reset();
+      if (roll_call_.repeats()) {
+        at = at + Duration(patience().microseconds() / 2);
+        Postpone(checks, at);
+      }
+    }
+    world.Ask(*client_, at, attempts);
     return std::nullopt;
+  }
+
+  // Liveness grants each operation half of its bound.
+  Duration patience() const { return Duration(bound_.microseconds() / 4); }
+  // The time that the exam has made its client wait does not count against the cluster.
+  void Postpone(AnyChecks& checks, Time until) {
+    asked_at_ = until;
+    checks.GrantTime(until + Duration(bound_.microseconds() / 2));
+  }
+
+  Violation Silence(const AnyWorld& world, NodeId node, Guarantee guarantee,
+                    const std::string& what) const {
+    Violation violation = Violated(world, kProgress, node.ToString() + what, kExamAnswersName);
+    violation.kind = EnumName(guarantee);
+    violation.details.back() = "if the system is right to do so, waive " + violation.kind;
+    violation.nodes = {node};
+    return violation;
   }
 
   Violation Violated(const AnyWorld& world, std::string_view invariant, std::string summary,
@@ -304,6 +344,8 @@ class PostRecoveryCheck::Sitting {
   Rest agreement_;
 
   std::optional<std::uint16_t> client_;
+  internal::GuaranteeWatch guarantees_;
+  internal::RollCall roll_call_;
   std::optional<internal::LoneRequests> lone_;
   Question question_;
   bool has_questions_ = false;
@@ -346,39 +388,17 @@ std::optional<Violation> PostRecoveryCheck::GoOn(AnyWorld& world, AnyChecks& che
   return violation;
 }
 
-std::optional<Violation> PostRecoveryCheck::CheckSilence(AnyWorld& world) {
-  return is_under_way() ? sitting_.front().WatchRequests(world, /*is_quiet=*/true) : std::nullopt;
+std::optional<Violation> PostRecoveryCheck::CheckSilence(AnyWorld& world, AnyChecks& checks) {
+  if (!is_under_way()) return std::nullopt;
+  return sitting_.front().WatchRequests(world, checks, /*is_quiet=*/true);
 }
 
 void PostRecoveryCheck::AddGuaranteeUse(internal::GuaranteeUse& use) const {
-  if (sitting_.empty()) return;
-  if (const auto& lone = sitting_.front().lone()) lone->AddGuaranteeUse(use);
+  if (!sitting_.empty()) sitting_.front().guarantees().AddTo(use);
 }
 
-void PostRecoveryCheck::AddNotes(const AnyWorld& world, const AnyChecks& checks,
-                                 internal::RunNotes& notes) const {
-  if (!was_demanded_) return;
-  notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
-  if (world.connectivity().anything_lasts()) return;
-  for (const Sitting& sitting : sitting_) {
-    if (const auto& lone = sitting.lone()) lone->AddNotes(world, notes);
-  }
-  const ReplicaSet members = world.nodes().NewestMembers(world.up()) - world.nodes().faulty();
-  const ReplicaSet recovering = Recovering(world.summaries(), members & world.up());
-  // A replica may need the others in order to recover, so more losses than that explain a halt.
-  if (checks.halted() && (recovering | (members - world.up())).size() > 1) return;
-  for (const NodeId id : recovering) {
-    // A Raft replica that lost its disk never votes again, by design. It is not stuck, because it
-    // keeps up with the log.
-    const ReplicaSummary& own = world.summaries()[id.index()];
-    bool keeps_up = false;
-    for (const NodeId peer : (members & world.up()) - recovering) {
-      const std::uint64_t committed = world.summaries()[peer.index()].committed;
-      keeps_up |= own.serving && committed > 0 && own.last >= committed;
-    }
-    if (checks.halted() || !keeps_up)
-      notes.Note(internal::CaveatKind::kStillRecovering, world.nodes().layout().NameOf(id));
-  }
+void PostRecoveryCheck::AddNotes(internal::RunNotes& notes) const {
+  if (was_demanded_) notes.Note(internal::CaveatKind::kExam, "", !sitting_.empty());
 }
 
 void PostRecoveryCheck::Count(internal::JudgedSink sink) const {

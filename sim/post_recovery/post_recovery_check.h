@@ -2,9 +2,8 @@
 // describes it.
 //
 //   1. The cluster idles. Its terms must rest, and replicas that agree must go on agreeing.
-//   2. One client asks for each type of operation on each key, until it has all answers. Each of
-//   its
-//      requests is alone in a quiet cluster (sim/post_recovery/lone_requests.h).
+//   2. One client asks for each type of operation on each key, until it has all answers. It asks
+//      every node (roll_call.h), and each request is alone in a quiet cluster (lone_requests.h).
 //   3. The cluster recovers once more.
 #ifndef STAMPEDE_SIM_POST_RECOVERY_POST_RECOVERY_CHECK_H_
 #define STAMPEDE_SIM_POST_RECOVERY_POST_RECOVERY_CHECK_H_
@@ -44,12 +43,12 @@ class PostRecoveryCheck {
   std::optional<Violation> GoOn(AnyWorld& world, AnyChecks& checks, bool is_quiet);
 
   // No event is left. Returns a violation if that is because a request has got no reply.
-  std::optional<Violation> CheckSilence(AnyWorld& world);
+  std::optional<Violation> CheckSilence(AnyWorld& world, AnyChecks& checks);
 
   void Count(internal::JudgedSink sink) const;
   void AddGuaranteeUse(internal::GuaranteeUse& use) const;
-  // Whether it was held, which requests got no reply, and which replicas have not recovered.
-  void AddNotes(const AnyWorld& world, const AnyChecks& checks, internal::RunNotes& notes) const;
+  // Whether it was held.
+  void AddNotes(internal::RunNotes& notes) const;
 
  private:
   enum class Stage : std::uint8_t { kNone, kDue, kUnderWay };

@@ -24,7 +24,7 @@ class ProtocolChecks : public Base {
 
   void Start(const RunSettings& options) final {
     checks_.Start(static_cast<const RunOptions<P>&>(options).cluster,
-                  {options.liveness_bound, options.demand_progress, options.guarantees});
+                  {options.liveness_bound, options.demand_progress, options.stated_guarantees()});
     Refresh();
   }
   bool CheckAfterStep(const AnyWorld& world) final {
@@ -77,6 +77,11 @@ class ProtocolChecks : public Base {
     if constexpr (requires { checks_.ExcuseFor(violation); }) return checks_.ExcuseFor(violation);
     return std::nullopt;
   }
+  bool HaltsInstead([[maybe_unused]] Violation& violation) final {
+    if constexpr (requires { checks_.HaltsInstead(violation); })
+      return checks_.HaltsInstead(violation);
+    return false;
+  }
   void AddNotes([[maybe_unused]] internal::RunNotes& notes) const final {
     if constexpr (requires { checks_.AddNotes(notes); }) checks_.AddNotes(notes);
   }
@@ -91,18 +96,27 @@ class ProtocolChecks : public Base {
     return {};
   }
 
-  bool ComparesReplicas() const final {
-    if constexpr (requires { checks_.ComparesReplicas(); }) return checks_.ComparesReplicas();
+  void GrantTime([[maybe_unused]] Time now) final {
+    if constexpr (requires { checks_.GrantTime(now); }) checks_.GrantTime(now);
+  }
+
+  bool ComparesReplicas([[maybe_unused]] const AnyWorld& world) const final {
+    if constexpr (requires { checks_.ComparesReplicas(Nodes::Latest(world)); })
+      return checks_.ComparesReplicas(Nodes::Latest(world));
     return false;
   }
   bool HaveConvergedWhileIdle([[maybe_unused]] const AnyWorld& world,
                               [[maybe_unused]] bool is_busy) final {
-    if constexpr (requires { checks_.ComparesReplicas(); })
+    if constexpr (requires { checks_.ComparesReplicas(Nodes::Latest(world)); })
       return checks_.HaveConvergedWhileIdle(Nodes::Latest(world), is_busy);
     return true;
   }
 
-  Guarantees guarantees() const final { return kGuaranteesOf<P>; }
+  StatedGuarantees guarantees() const final { return kGuaranteesOf<P>; }
+  internal::GuaranteeWatch GuaranteesOfRun() const final {
+    if constexpr (requires { checks_.guarantees(); }) return checks_.guarantees();
+    return internal::GuaranteeWatch(kGuaranteesOf<P>);
+  }
   void AddGuaranteeUse([[maybe_unused]] internal::GuaranteeUse& use) const final {
     if constexpr (requires { checks_.AddGuaranteeUse(use); }) checks_.AddGuaranteeUse(use);
   }

@@ -348,6 +348,11 @@ class ProtocolNodes final : public AnyNodes {
     return 0;
   }
   Question NextQuestion(bool has_copies) override { return workload_.NextQuestion(has_copies); }
+  std::optional<NodeId>* AwaitedBy([[maybe_unused]] std::uint16_t client) override {
+    if constexpr (requires { clients_[client].built_in, clients_[client].awaited; })
+      return &clients_[client].awaited;
+    return nullptr;
+  }
   std::string DescribeWait(std::uint16_t client) const override {
     return workload_.DescribeWait(client);
   }

@@ -65,6 +65,11 @@ class ProtocolOptions final : public AnyOptions {
   absl::StatusOr<Duration> LivenessBound(Duration latency) const override {
     return LivenessBoundOf<P>(options_.cluster, latency);
   }
+  bool Allows([[maybe_unused]] Sabotage sabotage) const override {
+    if constexpr (requires { P::Harness(); })
+      return AllowsSabotage(WithSettings(P::Harness(), options_.cluster.config), sabotage);
+    return false;
+  }
   FaultBudget Budget() const override { return BudgetOf<P>(options_.cluster); }
   FaultBudget GroupBudget([[maybe_unused]] const ReplicaGroup& group) const override {
     if constexpr (kHasLayout<P>) return GroupBudgetOf<P>(options_.cluster, group);

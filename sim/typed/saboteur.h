@@ -11,8 +11,8 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/sabotage.h"
 #include "stampede/core/show.h"
-#include "stampede/sim/sabotage.h"
 #include "stampede/sim/typed/spoil.h"
 #include "stampede/sim/typed/workload.h"
 

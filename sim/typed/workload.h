@@ -15,6 +15,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/show.h"
 #include "stampede/sim/engine/any_workload.h"
+#include "stampede/sim/post_recovery/roll_call.h"
 
 namespace stampede {
 
@@ -44,7 +45,8 @@ class Workload : public AnyWorkload {
     if constexpr (kExamines) {
       examines_ = options.exam.timeouts > 0;
       aim_.Configure({options.workload.values, options.workload.spares_checkers, examines_,
-                      options.exam.operations});
+                      options.exam.operations,
+                      internal::RollCall::QuestionsFor(cluster_.replicas)});
     }
   }
 

@@ -135,14 +135,18 @@ if(LANGUAGE STREQUAL c)
   run(${build})
   expect(2 "STAMPEDE_LASTING_FAULTS" hunt --faults crash)
 
-  # A command that is applied twice is a caveat without the guarantee.
+  # A command that is applied twice violates a guarantee that the project does not name.
   replace(node.c "  return standin_propose(" "  standin_propose(node, command.data, command.size);\n  return standin_propose(")
   run(${build})
-  expect(0 "Nothing found, but a command was applied twice" hunt --runs 300 --seed 1)
+  expect(4 "VIOLATION applies-once.*#define STAMPEDE_WAIVES \"applies-once\"" hunt --runs 300 --seed 1)
+  expect(1 "VIOLATION applies-once" hunt --runs 300 --seed 1 --guarantees applies-once)
+  file(APPEND ${work}/demo/config.h "#define STAMPEDE_WAIVES \"applies-once\"\n")
+  run(${build})
+  expect(0 "\nNothing found\\." hunt --runs 300 --seed 1)
 else()
   # The optional functions, and a panic that cannot unwind.
   replace(Cargo.toml "[profile.dev]" "[profile.dev]\npanic = \"abort\"")
-  replace(build.rs ".compile()" [[.compile_with(stampede::build::Extras { options: &["limit=9|3"], actions: &["poke NODE"] })]])
+  replace(build.rs ".compile()" [[.waives(&["applies-once"]).compile_with(stampede::build::Extras { options: &["limit=9|3"], actions: &["poke NODE"] })]])
   replace(src/main.rs "stampede::send(to, kind, message.encode())" [[stampede::send_described(to, kind, message.encode(), "hello")]])
   replace(src/main.rs "    fn status(" [[
     fn read(&mut self, command: &str) -> bool {

@@ -141,9 +141,7 @@ struct ReadIndex {
   static void Step(const Context<ReadIndex>& context, Client& self, const Input<ReadIndex>& input,
                    Effects<ReadIndex>& out);
 
-  static FaultBudget Budget(const Cluster<ReadIndex>& cluster) {
-    return {.crashes = (cluster.replicas - 1) / 2};
-  }
+  static FaultBudget Budget(const Cluster<ReadIndex>&) { return {.restarts = false}; }
   // Progress is promised where all replicas that run are in touch.
   static ReplicaSet CanProgress(const Cluster<ReadIndex>&, ReplicaSet, const Connectivity&) {
     return {};

@@ -32,9 +32,9 @@ struct HostedNodes;
 // Variables, so that one build runs with and without guarantees.
 // NOLINTBEGIN(readability-identifier-naming): the name is that of the primary template
 template <>
-stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::Pure> = {};
+stampede::StatedGuarantees stampede::kGuaranteesOf<stampede::reporting::Pure> = {};
 template <>
-stampede::Guarantees stampede::kGuaranteesOf<stampede::reporting::HostedNodes> = {};
+stampede::StatedGuarantees stampede::kGuaranteesOf<stampede::reporting::HostedNodes> = {};
 // NOLINTEND(readability-identifier-naming)
 
 namespace stampede::reporting {
@@ -159,8 +159,9 @@ static_assert(HostedNodes::kGuarantees.Has(Guarantee::kStableVotes));
 
 struct Row {
   std::string name;
-  std::string invariant;  // "": the hunt passes
-  std::string says = {};  // in the violation, or else in a caveat
+  std::string invariant;       // "": the hunt passes
+  std::string says = {};       // in the violation, or else in a caveat
+  Guarantees undeclared = {};  // that runs violate, so that the hunt is undecided
 };
 
 class ReportsTest : public testing::TestWithParam<std::string> {
@@ -168,7 +169,7 @@ class ReportsTest : public testing::TestWithParam<std::string> {
   static bool IsExternal() { return GetParam() == "external"; }
 
   static std::unique_ptr<ProtocolDriver> NewDriver(std::initializer_list<Guarantee> guarantees) {
-    kGuaranteesOf<Pure> = kGuaranteesOf<HostedNodes> = guarantees;
+    kGuaranteesOf<Pure> = kGuaranteesOf<HostedNodes> = {guarantees};
     if (GetParam() == "pure") return NewProtocolDriver<Pure>();
     if (GetParam() == "hosted") return NewProtocolDriver<HostedNodes>();
     std::string command = "PYTHONPATH='" + InTree("/python") + "' python3 -B '" +
@@ -183,10 +184,12 @@ class ReportsTest : public testing::TestWithParam<std::string> {
     return external::NewDriver(command).value();
   }
 
-  static void Expect(const ProtocolDriver& driver, const Row& row, std::uint64_t passing_runs) {
+  static void Expect(const ProtocolDriver& driver, const Row& row, std::uint64_t passing_runs,
+                     const std::vector<Guarantee>& waives = {}) {
     SCOPED_TRACE(row.name);
     HuntOptions options{.runs = row.invariant.empty() ? passing_runs : 500U, .shrink_for = {}};
     options.choices.defect = row.name;
+    options.choices.waives = waives;
     options.choices.replicas = {static_cast<std::uint16_t>(row.name.starts_with("voters") ? 5 : 3)};
     if (row.name.starts_with("disk")) {  // no late message may feign a restart of all nodes
       options.choices.profile.faults.DrawOnly({FaultKind::kRestart});
@@ -196,7 +199,14 @@ class ReportsTest : public testing::TestWithParam<std::string> {
                                 ? Violation()
                                 : report.findings[0].outcome.violation.value_or(Violation());
     EXPECT_EQ(found.invariant, row.invariant) << Show(found);
-    EXPECT_EQ(report.survived(), row.invariant.empty()) << report.blind;
+    EXPECT_EQ(report.exit_code, !row.invariant.empty()   ? 1
+                                : row.undeclared.empty() ? 0
+                                                         : 4)
+        << report.blind;
+    if (row.invariant.empty()) {
+      EXPECT_EQ(report.totals.notes.UndeclaredViolations(), row.undeclared) << report.blind;
+      EXPECT_EQ(report.undeclared.size(), row.undeclared.List().size());
+    }
     EXPECT_THAT(row.invariant.empty() ? report.warnings : Show(found),
                 testing::HasSubstr(row.says));
     EXPECT_LT(report.totals.halted * 4, report.totals.runs + 8);
@@ -211,15 +221,12 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
       {"recovery-hangs", "convergence", "is still recovering"},
       {"disk", ""},
       {"disk-needs-a-peer", "some node stays up"},
-      {"log", "",
-       IsExternal()             ? ""
-       : GetParam() == "hosted" ? "same-commands had nothing to check"
-                                : "(docs/node-reports.md): log-agreement or same-commands"},
+      {"log", "", GetParam() == "hosted" ? "same-commands had nothing to check" : ""},
       {"log-asks-once", "convergence", "is still behind, with 0 committed"},
-      {"voters", "", "did not have to converge"},
+      {"voters", ""},
       {"voters-must-all-answer", "convergence", "pending {r0 r3 r4}"},
       {"voters-are-not-reported", "convergence"},
-      {"term", "", IsExternal() ? "No node reported a `vote`" : ""},
+      {"term", ""},
       {"term-falls", "durable-term", "goes back to term 2"},
       {"vote", ""},
       {"vote-is-not-saved", "durable-term", "has forgotten it"},
@@ -229,16 +236,21 @@ TEST_P(ReportsTest, BrokenSystemsFailAndTheirTwinsPass) {
   for (const Row& row : rows) Expect(*driver, row, IsExternal() ? 40 : 500);
 }
 
-TEST_P(ReportsTest, AStricterCheckNeedsItsGuaranteeAndIsNamedWithout) {
-  const Row rows[] = {{"recovery-hangs", "", "finishes-recovery"},
-                      {"term-falls", "", "monotonic-terms"},
-                      {"vote", "", "stable-votes"},
+TEST_P(ReportsTest, AGuaranteeIsDeclaredWaivedOrUndecided) {
+  using enum Guarantee;
+  const Row rows[] = {{"recovery-hangs", "", "", {kFinishesRecovery}},
+                      {"term-falls", "", "", {kMonotonicTerms}},
+                      {"vote", ""},
                       {"vote-is-not-saved", "durable-term", "has forgotten it"},
                       {"vote-changes", "durable-term", "now votes for"}};
   variant = {};
   const auto driver = NewDriver({});
-  for (const Row& row : rows) Expect(*driver, row, 20);
+  for (const Row& row : rows) {
+    Expect(*driver, row, 40);
+    if (!row.undeclared.empty()) Expect(*driver, {row.name, ""}, 40, row.undeclared.List());
+  }
   variant = {Variant::Shape::kRaft, Variant::kEpoch | Variant::kVote};
+  Expect(*NewDriver({kTermsSpanEpochs}), {"busy", "", "", {kStableVotes}}, 20, {kFinishesRecovery});
   Expect(*NewDriver({Guarantee::kStableVotes}), {"busy", "durable-term", "now votes for"}, 0);
   variant = {Variant::Shape::kRaft, Variant::kEpoch};
   Expect(*NewDriver({Guarantee::kTermsSpanEpochs}), {"busy-has-two-leaders", "election-safety"}, 0);
@@ -261,17 +273,14 @@ TEST_P(ReportsTest, AFindingKeepsTheGuaranteeThatFoundIt) {
 
     const auto driver = NewDriver({});
     auto saved = ParseScenario(found.scenario, driver->vocabulary()).value();
-    EXPECT_THAT(saved.guarantees, testing::Optional(testing::ElementsAre(guarantee)));
+    EXPECT_EQ(saved.guarantees, StatedGuarantees{{guarantee}});
     const auto again = driver->RunScenario(saved, false, {}).value().run.violation;
     EXPECT_EQ(again.value_or(Violation()).invariant, found.outcome.violation->invariant);
 
-    saved.guarantees.reset();  // as in a file of an earlier release
-    const internal::Attempt passed = internal::RunAttempt(*driver, saved).value();
-    EXPECT_FALSE(passed.result.run.violation.has_value());
-    const auto rechecked = Recheck(*driver, saved, passed, internal::SearchChoice::Depth::kNone);
-    const bool is_stale = guarantee == kMonotonicTerms || guarantee == kStableVotes;
-    EXPECT_THAT(is_stale ? rechecked.stale : rechecked.doubt,
-                testing::HasSubstr(EnumName(guarantee)));
+    saved.guarantees = {};  // as in a file of an earlier release
+    const RunOutcome undecided = internal::RunAttempt(*driver, saved).value().result.run;
+    EXPECT_FALSE(undecided.violation.has_value());
+    EXPECT_TRUE(undecided.undeclared().Has(guarantee));
   }
 }
 
@@ -290,15 +299,19 @@ TEST_P(ReportsTest, NoCombinationOfReportsHidesABugOrBlamesACorrectSystem) {
                    << "shape " << static_cast<int>(shape) << ", reports " << reports);
       // The stuck node has the same data as the others.
       const auto driver = NewDriver({Guarantee::kCommitsConverge});
-      Expect(*driver, {"busy", ""}, IsExternal() ? 6 : 30);
-      Expect(*driver, {"busy-has-a-stuck-node", "convergence", "r2 is still behind"}, 0);
-      if (variant.Has(Variant::kData)) Expect(*driver, {"busy-loses-state", "same-states"}, 0);
+      // Some shape violates each of these.
+      const std::vector waives = {Guarantee::kMonotonicTerms, Guarantee::kStableVotes,
+                                  Guarantee::kFinishesRecovery, Guarantee::kTermsRestartWithEpochs};
+      Expect(*driver, {"busy", ""}, IsExternal() ? 6 : 30, waives);
+      Expect(*driver, {"busy-has-a-stuck-node", "convergence", "r2 is still behind"}, 0, waives);
+      if (variant.Has(Variant::kData))
+        Expect(*driver, {"busy-loses-state", "same-states"}, 0, waives);
       if (shape != kRaft && shape != kPrimaryAndBackup) continue;
       Expect(*driver,
              variant.Has(Variant::kEpoch)
-                 ? Row{"busy-has-two-leaders", "", "led the same term in different epochs"}
+                 ? Row{"busy-has-two-leaders", "", "", {Guarantee::kTermsSpanEpochs}}
                  : Row{"busy-has-two-leaders", "election-safety"},
-             6);
+             6, waives);
     }
   }
 }

@@ -54,14 +54,14 @@ esac
 
 # What the hunt of the correct store prints on any machine. A commit that changes a value says why.
 case $way in
-  pure) golden='"fingerprint":"1299853889447841454"' ;;
-  hosted) golden='"fingerprint":"4457726949191923441"' ;;
-  unchanged) golden='"fingerprint":"3802114781053521019"' ;;
-  python) golden='"fingerprint":"2487820933230960848"' ;;
-  go) golden='"fingerprint":"17737866899714615518"' ;;
+  pure) golden='"fingerprint":"1074027831648300477"' ;;
+  hosted) golden='"fingerprint":"15811898265436326501"' ;;
+  unchanged) golden='"fingerprint":"15779394589428668864"' ;;
+  python) golden='"fingerprint":"11574949903394223629"' ;;
+  go) golden='"fingerprint":"2139880682116873094"' ;;
   # Their fingerprints cover system calls, which depend on the compiler and on the build of Python.
-  binary) golden='"events":67110,.*"virtual_microseconds":95454814,' ;;
-  maelstrom) golden='"events":58213,.*"virtual_microseconds":1033202915,' ;;
+  binary) golden='"events":67425,.*"virtual_microseconds":95572682,' ;;
+  maelstrom) golden='"events":58401,.*"virtual_microseconds":1033202915,' ;;
 esac
 
 failed=0

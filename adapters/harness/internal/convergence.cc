@@ -270,7 +270,8 @@ Found Convergence::Answer(const Asked& asked, const Moment& at, const Result& re
   if (round == nullptr) return std::nullopt;
   round->has_open_read = false;
   ignored_.erase(*asked.node_read);
-  if (round->missed.Contains(*asked.node_read)) return std::nullopt;
+  if ((round->missed | healed_.value_or(Healed()).lost).Contains(*asked.node_read))
+    return std::nullopt;
   ++round->reads;
   const Operation& read = asked.operation;
   const std::string key = read.offsets.has_value() ? read.offsets->begin()->first
@@ -374,9 +375,14 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   }
   if (!waits()) return std::nullopt;
   const bool is_late = round->began >= deadline_;
-  const ReplicaSet missed = round->missed - healed_->lost;
-  if (all_serve_reads_ && !missed.empty()) {
+  const ReplicaSet missed = round->missed - healed_->lost - healed_->unreachable;
+  guarantees_.NoteChecked(Guarantee::kAllServeReads);
+  if (guarantees_.IsOn(Guarantee::kAllServeReads) && !missed.empty()) {
     if (!is_late) return std::nullopt;
+    if (!guarantees_.Fails(Guarantee::kAllServeReads)) {
+      deadline_ = at.now + healed_->bound;  // the other nodes have not been compared meanwhile
+      return std::nullopt;
+    }
     return Finding("a running node does not respond to final reads",
                    {absl::StrCat(client.ToString(), " asked ", Show(missed), " without success, ",
                                  ShowDuration(round->began - calm_since_),
@@ -437,7 +443,7 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
   if (shortfall.has_lost && !healed_->lost.empty()) {
     shortfall.details.push_back(
         Show(healed_->lost) +
-        " will never run again. The fault model says that the system survives this");
+        " will never run again, or is cut off. The fault model says that the system survives this");
   }
   return Finding(shortfall.has_lost ? "an acknowledged write was lost"
                                     : "final reads of different nodes still disagree",

@@ -86,10 +86,10 @@ class Debts {
 
 class Convergence final : public Cloneable<Convergence> {
  public:
-  explicit Convergence(const WorkloadSpec& workload)
-      : debts_(workload),
-        all_serve_reads_(workload.all_serve_reads),
-        drains_(workload.kind == WorkloadKind::kQueue) {}
+  Convergence(const WorkloadSpec& workload, const StatedGuarantees& guarantees)
+      : debts_(workload), guarantees_(guarantees), drains_(workload.kind == WorkloadKind::kQueue) {
+    if (workload.all_serve_reads) guarantees_.Declare(Guarantee::kAllServeReads);
+  }
 
   // These get operations and final reads alike.
   Found Invoke(const Asked& asked) override;
@@ -102,6 +102,7 @@ class Convergence final : public Cloneable<Convergence> {
 
   bool waits() const { return waits_ && !unsettled_.empty(); }
   std::uint64_t Judged(std::uint64_t) const override { return judged_; }
+  const stampede::internal::GuaranteeWatch& guarantees() const { return guarantees_; }
   const StableLatency& stable_latency() const { return stable_latency_; }
 
  private:
@@ -136,7 +137,7 @@ class Convergence final : public Cloneable<Convergence> {
   Time last_invoked_;  // both before healing, and without final reads
   Time last_answered_;
   StableLatency stable_latency_;  // of what is added before healing; later reads are rare
-  bool all_serve_reads_;
+  stampede::internal::GuaranteeWatch guarantees_;
   bool drains_;
   std::optional<Healed> healed_;
   std::map<NodeId, Reader> readers_;     // by client

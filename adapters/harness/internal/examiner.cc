@@ -71,6 +71,9 @@ void Examiner::Plan() {
     if (!TypesOf(kind).empty() && TypesOf(kind).front() == kRead && !HasFinalReads(workload_))
       Add(kRead, key);
   }
+  const std::vector<Task> round = *tasks_;
+  while (!round.empty() && tasks_->size() < min_tasks_)
+    tasks_->insert(tasks_->end(), round.begin(), round.end());
   std::erase_if(unproven_, [this](OperationType type) {
     return std::ranges::count(*tasks_, type, &Task::type) == 0;
   });

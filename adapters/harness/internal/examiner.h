@@ -19,8 +19,8 @@ namespace stampede::harness {
 
 class Examiner {
  public:
-  Examiner(const WorkloadSpec& workload, std::vector<std::string> kinds)
-      : workload_(workload), kinds_(std::move(kinds)) {}
+  Examiner(const WorkloadSpec& workload, std::vector<std::string> kinds, std::size_t min_tasks)
+      : workload_(workload), kinds_(std::move(kinds)), min_tasks_(min_tasks) {}
 
   // These get all operations of the run.
   void Invoked(std::uint16_t client, const Operation& operation);
@@ -46,6 +46,7 @@ class Examiner {
 
   WorkloadSpec workload_;
   std::vector<std::string> kinds_;
+  std::size_t min_tasks_;
   std::set<std::string> keys_;
   std::int64_t highest_value_ = 0;
   std::map<std::uint16_t, Operation> of_lock_;  // by client: its latest operation

@@ -13,8 +13,8 @@
 namespace stampede::hosted::internal {
 
 // A client repeats a request only after a node has refused it, and each command names its request.
-// So a command at two indexes is the library's doing. That is a caveat unless P guarantees
-// kAppliesOnce, because the network may duplicate a proposal that a follower forwards.
+// So a command at two indexes is the library's doing. It is the guarantee kAppliesOnce,
+// because the network may duplicate a proposal that a follower forwards.
 template <class P>
 class AppliesOnce {
  public:
@@ -23,44 +23,36 @@ class AppliesOnce {
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
 
-  void SetDemand(const LivenessDemand& demand) {
-    guarantees_ = kGuaranteesOf<P>.With(demand.guarantees);
-  }
-  void Start(const Cluster<P>&) {
-    indexes_.clear();
-    has_applied_twice_ = false;
-  }
+  void SetDemand(const LivenessDemand& demand) { guarantees_ = demand.WatchOf<P>(); }
+  void Start(const Cluster<P>&) { indexes_.clear(); }
   bool Concerns(const Observation<P>& seen, const GhostState<P>&) const {
-    return !seen.replica().executed.empty();
+    return !seen.replica().executed.empty() && guarantees_.IsOn(Guarantee::kAppliesOnce);
   }
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>&) {
     for (const auto& [index, command] : seen.replica().executed) {
       if (command.view().empty()) continue;
       const std::uint64_t first =
           indexes_.try_emplace(std::string(command.view()), index).first->second;
-      if (first == index) continue;
-      if (guarantees_.Has(Guarantee::kAppliesOnce)) {
+      if (first != index && guarantees_.Fails(Guarantee::kAppliesOnce)) {
         return Violated(kInfo, seen,
                         seen.node.ToString() + " applied " + Show(command) + " at log index " +
                             std::to_string(index) + ", but it is also at " + std::to_string(first),
                         {}, {"applied-twice", {seen.node}});
       }
-      has_applied_twice_ = true;
     }
     return std::nullopt;
   }
   void AddGuaranteeUse(stampede::internal::GuaranteeUse& use) const {
-    if (!indexes_.empty()) use.Applies(Guarantee::kAppliesOnce, guarantees_);
-    use.has_applied_twice |= has_applied_twice_;
+    guarantees_.AddTo(use);
+    if (!indexes_.empty()) use.checked.Add(Guarantee::kAppliesOnce);
   }
   std::string Describe(const GhostState<P>&) const {
     return std::to_string(indexes_.size()) + " different commands were applied";
   }
 
  private:
-  Guarantees guarantees_ = kGuaranteesOf<P>;
+  stampede::internal::GuaranteeWatch guarantees_;
   absl::flat_hash_map<std::string, std::uint64_t> indexes_;  // by command. Never iterated
-  bool has_applied_twice_ = false;
 };
 
 }  // namespace stampede::hosted::internal

@@ -24,6 +24,9 @@
 #define STAMPEDE_STATUS_IS_REENTRANT false
 #endif
 
+#ifndef STAMPEDE_WAIVES
+#define STAMPEDE_WAIVES ""
+#endif
 #ifndef STAMPEDE_OPTIONS
 #define STAMPEDE_OPTIONS ""
 #endif
@@ -49,6 +52,19 @@ constexpr auto WordsIn(std::string_view list) {
   return words;
 }
 #define STAMPEDE_WORDS(first, list) WordsIn<first, CountFieldNames(list)>(list)
+
+constexpr bool AreGuarantees(const auto& names) {
+  return std::ranges::all_of(names, [](auto name) { return !!ParseEnum<Guarantee>(name); });
+}
+static_assert(AreGuarantees(STAMPEDE_WORDS(0, STAMPEDE_GUARANTEES)) &&
+                  AreGuarantees(STAMPEDE_WORDS(0, STAMPEDE_WAIVES)),
+              "an unknown guarantee: docs/guarantees.md lists them");
+constexpr Guarantees GuaranteesNamed(const auto& names) {
+  Guarantees all;
+  for (const std::string_view name : names)
+    all.Add(ParseEnum<Guarantee>(name).value_or(Guarantee()));
+  return all;
+}
 
 inline constexpr auto kLibraryDefects = [] {
   auto names = STAMPEDE_WORDS(1, STAMPEDE_DEFECTS);
@@ -137,15 +153,9 @@ struct DeclaredLibrary : LibraryNode {
   static constexpr bool kKeepsTerm = STAMPEDE_KEEPS_TERM;
   static constexpr bool kSummaryIsReentrant = STAMPEDE_STATUS_IS_REENTRANT;
 
-  static constexpr auto kGuaranteeNames = STAMPEDE_WORDS(0, STAMPEDE_GUARANTEES);
-  static_assert(std::ranges::all_of(kGuaranteeNames,
-                                    [](auto name) { return !!ParseEnum<Guarantee>(name); }),
-                "an unknown guarantee: docs/node-reports.md lists them");
-  static constexpr Guarantees kGuarantees = [] {
-    Guarantees all;
-    for (const std::string_view name : kGuaranteeNames) all.Add(*ParseEnum<Guarantee>(name));
-    return all;
-  }();
+  static constexpr bool kSyncsFail = false;  // its journal has no way to report that
+  static constexpr Guarantees kGuarantees = GuaranteesNamed(STAMPEDE_WORDS(0, STAMPEDE_GUARANTEES));
+  static constexpr Guarantees kWaives = GuaranteesNamed(STAMPEDE_WORDS(0, STAMPEDE_WAIVES));
 
   using Defect = LibraryDefect;
   static constexpr bool kDescribesMessages = true;
@@ -187,12 +197,12 @@ struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
     return Milliseconds(STAMPEDE_TIMEOUT_MS);
   }
   static FaultBudget Budget(const Cluster<LibraryCluster>& cluster) {
-    return {.crashes = STAMPEDE_LASTING_FAULTS ? (cluster.replicas - 1) / 2 : 0, .restarts = true};
+    return {.crashes = (STAMPEDE_LASTING_FAULTS) ? (cluster.replicas - 1) / 2 : 0};
   }
   static ReplicaSet CanProgress(const Cluster<LibraryCluster>&, ReplicaSet members,
                                 const Connectivity& links,
                                 std::span<const ReplicaSummary> summaries) {
-    if (!STAMPEDE_LASTING_FAULTS && links.anything_lasts()) return {};
+    if (!(STAMPEDE_LASTING_FAULTS) && links.anything_lasts()) return {};
     // Not links.whole(), for which a node that has stopped for ever has broken links.
     for (const NodeId node : links.running()) {
       const bool is_whole = links.InTouchWith(node) == links.running() && !links.loses();
@@ -208,10 +218,9 @@ struct LibraryCluster : Hosted<DeclaredLibrary, LibraryCluster> {
 template <>
 struct stampede::InvariantsOf<stampede::hosted::internal::LibraryCluster> {
   using P = hosted::internal::LibraryCluster;
-  template <class... OfTerms>
-  using Checks = harness::Checks<P, hosted::SameCommands<P>, ElectionSafety<P>, OfTerms...,
-                                 SameStates<P>, hosted::internal::AppliesOnce<P>>;
-  using Type = std::conditional_t<P::kKeepsTerm, Checks<DurableTerm<P>>, Checks<>>;
+  using Terms = DurableTerm<P, P::kKeepsTerm>;
+  using Type = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, Terms, SameStates<P>,
+                            hosted::internal::AppliesOnce<P>>;
 };
 
 // NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier,misc-definitions-in-headers)

@@ -40,7 +40,7 @@ struct QueueProgram {
   }
 };
 struct QueueInMemory : Posix<QueueProgram, QueueInMemory> {
-  static FaultBudget Budget(const auto&) { return {}; }
+  static FaultBudget Budget(const auto&) { return {.crashes = 0, .restarts = false}; }
 };
 
 namespace {

@@ -23,6 +23,19 @@
 namespace stampede {
 namespace {
 
+absl::StatusOr<std::vector<Guarantee>> ParseGuarantees(const std::vector<std::string>& lists) {
+  std::vector<Guarantee> all;
+  for (const std::string& name : Words(lists)) {
+    const std::optional<Guarantee> one = ParseEnum<Guarantee>(name);
+    if (!one.has_value()) {
+      return absl::InvalidArgumentError("there is no guarantee '" + name.substr(0, 64) + "'" +
+                                        Suggestion(name, EnumNames(Guarantee())));
+    }
+    all.push_back(*one);
+  }
+  return all;
+}
+
 std::vector<std::string> StrategyNames() {
   std::vector<std::string> names(kStrategyCount);
   for (std::size_t i = 0; i < names.size(); ++i) names[i] = DisplayName(static_cast<Strategy>(i));
@@ -77,6 +90,7 @@ std::string OptionsOf(const RunChoices& choices) {
   }
   for (const Guarantee one : choices.guarantees)
     options += " --guarantees " + std::string(EnumName(one));
+  for (const Guarantee one : choices.waives) options += " --waive " + std::string(EnumName(one));
   if (choices.beyond_fault_model) options += " --beyond-fault-model";
   if (choices.guess_roles) options += " --guess-roles";
   if (!choices.knobs.empty()) options += " --knobs " + absl::StrJoin(choices.knobs, ",");
@@ -330,7 +344,12 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
   constexpr auto kGuarantees = EnumNames(Guarantee());
   command
       .Add("--guarantees", guarantees_,
-           "Also check these guarantees, such as a,b, as if the program declared them")
+           "Fail if one of these guarantees is violated, such as a,b, as if the program declared "
+           "them")
+      .Offers({kGuarantees.begin(), kGuarantees.end()});
+  command
+      .Add("--waive", waives_,
+           "Do not check these guarantees, such as a,b, as if the program waived them")
       .Offers({kGuarantees.begin(), kGuarantees.end()});
   command
       .Add("--knobs", knobs_,
@@ -389,12 +408,8 @@ absl::StatusOr<RunChoices> ChoiceOptions::Parse() const {
     choices.settings = errors.Take(ParseSettings(settings_, **protocol));
   }
   choices.sabotage = ParseEnum<Sabotage>(saboteur_).value_or(Sabotage::kNone);
-  for (const std::string& name : Words(guarantees_)) {
-    const auto one = ParseEnum<Guarantee>(name);
-    errors.RefuseIf(!one.has_value(), "--guarantees: there is no guarantee '" + name.substr(0, 64) +
-                                          "'" + Suggestion(name, EnumNames(Guarantee())));
-    if (one.has_value()) choices.guarantees.push_back(*one);
-  }
+  choices.guarantees = errors.Take(ParseGuarantees(guarantees_), "--guarantees");
+  choices.waives = errors.Take(ParseGuarantees(waives_), "--waive");
   choices.knobs = Words(knobs_);
   choices.no_knobs = Words(no_knobs_);
   if (!mix_.empty()) choices.workload = errors.Take(ParseMix(mix_), "--mix");

@@ -103,6 +103,7 @@ class ChoiceOptions {
   std::string saboteur_;
   std::vector<std::string> settings_;
   std::vector<std::string> guarantees_;
+  std::vector<std::string> waives_;
   std::vector<std::string> knobs_;
   std::vector<std::string> no_knobs_;
   std::string mix_;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
+#include "stampede/hunt/folder/hunt_folder.h"
 
 namespace stampede {
 
@@ -62,11 +63,15 @@ void FindingReporter::AddCommands(FindingReport& report) const {
   }
 }
 
-absl::StatusOr<FindingReport> FindingReporter::Report(const Finding& finding) const {
+absl::StatusOr<FindingReport> FindingReporter::Report(const Finding& finding,
+                                                      const std::string& folder) const {
+  FindingReportOptions options = options_;
+  options.folder = folder;
+  options.file_name = kStoryName;
   CallOptions call;
   call.stop = [] { return ListenForInterrupts().load(); };
   auto report =
-      children_.executor().Report(finding, *chosen_.protocol, *chosen_.runs, options_, call);
+      children_.executor().Report(finding, *chosen_.protocol, *chosen_.runs, options, call);
   ClearProgress();
   if (report.ok()) AddCommands(*report);
   return report;

@@ -26,8 +26,9 @@ class FindingReporter {
   FindingReporter(const FindingReporter&) = delete;
 
   const FindingReportOptions& options() const { return options_; }
-  // Reports a single finding, without files.
-  absl::StatusOr<FindingReport> Report(const Finding& finding) const;
+  // Reports a single finding. Its files go into `folder`, unless that is empty.
+  absl::StatusOr<FindingReport> Report(const Finding& finding,
+                                       const std::string& folder = "") const;
   void ClearProgress() const { progress_.Clear(); }
 
   // The finding for the terminal. If neither a file nor its seed gives its run again, this first

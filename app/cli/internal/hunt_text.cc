@@ -34,7 +34,8 @@ const char* UsualSourcesOfChance() {
              "randomness from an extension module";
     case internal::NodeLanguage::kGo:
       return "no global variables,\nno map iteration order, no goroutines, no select, no addresses";
-    case internal::NodeLanguage::kOther: break;
+    case internal::NodeLanguage::kOther:
+    case internal::NodeLanguage::kMaelstrom: break;
   }
   return "no global variables,\nno threads, no real clock or randomness, no addresses, no hash map "
          "iteration order";
@@ -400,7 +401,10 @@ std::string ShowSummary(const HuntSummary& summary, const internal::Verdict& ver
   std::erase_if(caveats,
                 [&](const auto& one) { return std::ranges::count(output.shown, one) > 0; });
   std::string text = (is_short ? "\n" : "") + ShowCaveats(caveats, style);
+  if (output.coverage) text += internal::ShowCaveats(verdict.remarks);
   if (!is_short) text += ShowNeverCameUp(summary, style);
+  if (const auto& off = summary.conditions().faults_off; !is_short && !off.empty())
+    text += OneLine("Faults that are off: " + absl::StrJoin(off, ", ")) + "\n";
   if (output.coverage) text += ShowTotals(state.counts, style) + "\n";
   if (summary.is_stored() || (output.coverage && !is_short))
     text += ShowCoverage(state.counts) + output.strategies + ShowCost(state);
@@ -475,7 +479,7 @@ std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& 
     // The verdict's own lines and the log say these.
     using internal::CaveatKind;
     if (caveat.kind == CaveatKind::kRequired || caveat.kind == CaveatKind::kNothingChecked ||
-        caveat.code == internal::kWasInterrupted)
+        caveat.code == internal::kWasInterrupted || IsRemark(caveat))
       continue;
     const bool is_unfinished =
         caveat.kind == CaveatKind::kUnfinishedRun || caveat.kind == CaveatKind::kKilledRun;

@@ -59,6 +59,7 @@ std::string HowToBreak(const ReplayOptions& options) {
   switch (internal::LanguageOfNodes()) {
     case internal::NodeLanguage::kPython: return instead + "Call breakpoint() in the node";
     case internal::NodeLanguage::kGo: return instead + "Replay with --node \"dlv debug\"";
+    case internal::NodeLanguage::kMaelstrom:
     case internal::NodeLanguage::kOther: return instead + "Attach a debugger to the program";
     case internal::NodeLanguage::kCpp:
     case internal::NodeLanguage::kCLibrary:
@@ -389,6 +390,11 @@ void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::Ma
                                                rechecked.failing_run + options.children.Arguments())
               << "\n";
     return;
+  }
+  if (const auto undeclared = internal::CaveatsOfUndeclared(rechecked.undeclared);
+      !undeclared.empty() && made.outcome.undeclared().empty()) {
+    made.evidence.caveats.push_back(undeclared.front());
+    std::cout << "Near these steps: " << internal::ShowCaveats(undeclared);
   }
   if (!rechecked.doubt.empty()) std::cout << rechecked.doubt << "\n";
   if (rechecked.stale.empty()) return;

@@ -10,7 +10,6 @@
 #include "stampede/core/json.h"
 #include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/sim/guarantee_table.h"
 
 namespace stampede {
 namespace {
@@ -65,10 +64,10 @@ absl::StatusOr<ChosenRuns> OpenRunsOfHunt(const HuntDescription& hunt, const std
         ". Use the program that hunted, with the same --node, --cluster or --maelstrom");
   }
   std::string options = OptionsFromHere(hunt);
-  const Guarantees declared = (*found)->guarantees();
-  for (const Guarantee one : internal::AsList(declared.With(guarantees))) {
+  const Guarantees declared = (*found)->guarantees().declared;
+  for (const Guarantee one : (guarantees - declared - declared.Opposites()).List()) {
     const std::string option = " --guarantees " + std::string(EnumName(one));
-    if (!declared.Has(one) && options.find(option) == std::string::npos) options += option;
+    if (options.find(option) == std::string::npos) options += option;
   }
   return OpenRunsOf(context.program, context.protocols, hunt.protocol, options, defect);
 }
@@ -77,7 +76,7 @@ Guarantees GuaranteesOf(const std::vector<RecordedFinding>& findings) {
   Guarantees all;
   for (const RecordedFinding& finding : findings) {
     if (finding.outcome.has_value() && finding.outcome->guarantees.has_value())
-      all = all.With(internal::AsSet(*finding.outcome->guarantees));
+      all = all | Guarantees::Of(*finding.outcome->guarantees);
   }
   return all;
 }
@@ -125,8 +124,9 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
 
 // Why it means nothing that the finding's run passes now; "" if it does mean something.
 std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
-                       const HuntDescription& hunt, const ChosenRuns& chosen,
-                       const RerunOptions& options, const CommandContext& context) {
+                       const ChosenRuns& chosen, const RerunOptions& options) {
+  if (const auto undeclared = internal::CaveatsOfUndeclared(now.notes); !undeclared.empty())
+    return undeclared[0].text + "\n  " + absl::StrJoin(undeclared[0].advice, "\n  ");
   const internal::StoredCheck check =
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);
@@ -136,13 +136,7 @@ std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
     return "durable-term cannot tell the term of some messages. Report a term before sending in "
            "it, or put `term` in the body.";
   }
-  const auto with = [&](Guarantee one) -> std::optional<Violation> {
-    const auto stricter = OpenRunsOfHunt(hunt, options.defect, context, {one});
-    if (!stricter.ok()) return std::nullopt;
-    const auto made = children.executor().MakeRun(*stricter->runs, finding.run_seed);
-    return made.ok() ? made->outcome.violation : std::nullopt;
-  };
-  const std::string older = DoubtOlderFile(*chosen.protocol, check, with, children.enforced()).text;
+  const std::string older = DoubtAboutLimit(check, children.enforced());
   return older.empty() ? "" : "An earlier version stored a finding. " + older;
 }
 
@@ -177,12 +171,11 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
       if (repeated.failing.empty()) repeated.limits_of_first = finding.limits;
       repeated.failing.push_back({finding.run, std::move(made->outcome)});
     } else {
-      const std::string doubt =
-          has_same_start
-              ? DoubtAbout(finding, made->outcome, summary.hunt, chosen, options, context)
-              : OneLine(chosen.start) +
-                    " no longer gives the start that the hunt had, so these "
-                    "are other runs. Restore it, or hunt again.";
+      const std::string doubt = has_same_start
+                                    ? DoubtAbout(finding, made->outcome, chosen, options)
+                                    : OneLine(chosen.start) +
+                                          " no longer gives the start that the hunt had, so these "
+                                          "are other runs. Restore it, or hunt again.";
       if (!doubt.empty()) repeated.doubts.insert(doubt);
       if (!doubt.empty() || made->outcome.undecided) repeated.undecided.push_back(finding.run_seed);
     }

@@ -31,6 +31,7 @@ Json AuditToJson(const std::vector<SabotageHunt>& hunts, const ChosenRuns& chose
   for (const SabotageHunt& hunt : hunts) {
     Json json = {
         {"saboteur", ToJson(hunt.kind)}, {"noticed", hunt.noticed()}, {"runs", ToJson(hunt.runs)}};
+    if (hunt.is_allowed) json["allowed"] = true;
     if (hunt.noticed()) {
       json["invariant"] = hunt.invariant;
       json["replay"] = ReplayOf(hunt, chosen, program);
@@ -48,8 +49,8 @@ int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Exec
   const auto show = [&](const SabotageHunt& hunt) {
     if (format != "human") return;
     std::cout << "  " << Padded(EnumName(hunt.kind), 17) << Padded(Describe(hunt.kind), 29)
-              << Colored(hunt.noticed() ? style.green : style.red, OneLine(ShowOutcome(hunt)),
-                         style)
+              << Colored(hunt.noticed() || hunt.is_allowed ? style.green : style.red,
+                         OneLine(ShowOutcome(hunt)), style)
               << "\n";
     if (hunt.noticed())
       std::cout << style.dim << "    " << ReplayOf(hunt, chosen, program) << style.plain << "\n";
@@ -78,7 +79,11 @@ int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Exec
     WriteJunit(program.name() + " hunt", cases, std::cout);
   } else {
     std::cout << "The invariants noticed " << std::ranges::count_if(*hunts, &SabotageHunt::noticed)
-              << " of " << Counted(hunts->size(), "kind", "kinds") << " of sabotage.\n";
+              << " of "
+              << Counted(static_cast<std::uint64_t>(
+                             std::ranges::count(*hunts, false, &SabotageHunt::is_allowed)),
+                         "kind", "kinds")
+              << " of sabotage.\n";
   }
   return verdict.code;
 }

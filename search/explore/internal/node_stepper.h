@@ -372,7 +372,11 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldVi
       return false;
     }
     outcome.undecided |= checks_.undecided();
-    for (const auto& group : groups()) outcome.undecided |= group->undecided();
+    checks_.AddGuaranteeUse(nodes_.findings_.guarantees);
+    for (const auto& group : groups()) {
+      outcome.undecided |= group->undecided();
+      group->AddGuaranteeUse(nodes_.findings_.guarantees);
+    }
     for (const Item& item : effects_.items()) Emit(slot, item, outcome);
     if (cut.has_value()) Crash(slot, *cut, outcome);
     return true;

@@ -170,6 +170,7 @@ class Nodes {
     std::set<std::string> merged;        // why different states may share a fingerprint
     std::set<std::string> hand_written;  // invariants with an AddTo of their own
     std::set<std::string> at_end;        // invariants with an AtEnd, which a search never calls
+    GuaranteeUse guarantees;
   };
   const Findings& findings() const { return findings_; }
 

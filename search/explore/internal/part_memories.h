@@ -58,6 +58,7 @@ class GroupMemories {
   virtual std::optional<Violation> Check(const Observation<P>& seen, ReplicaSet started,
                                          Print step) = 0;
   virtual bool undecided() const = 0;
+  virtual void AddGuaranteeUse(GuaranteeUse& use) const = 0;
   // The number of the memory that it holds. Stores the memory if it is new.
   virtual std::uint32_t Find() = 0;
   virtual Print print(std::uint32_t memory) const = 0;
@@ -82,7 +83,7 @@ class TypedGroupMemories final : public GroupMemories<P> {
   }
 
   void Begin() override {
-    checks_.Start(cluster_, {});
+    checks_.Start(cluster_, {.bound = {}, .guarantees = kGuaranteesOf<P>});
     memories_.Begin(checks_, held_);
     sessions_.assign(cluster_.clients, {});
     SaveSessions();
@@ -125,6 +126,7 @@ class TypedGroupMemories final : public GroupMemories<P> {
     return std::nullopt;
   }
   bool undecided() const override { return checks_.undecided(); }
+  void AddGuaranteeUse(GuaranteeUse& use) const override { checks_.AddGuaranteeUse(use); }
 
   std::uint32_t Find() override {
     const Whole whole{memories_.Find(held_), sessions_held_};
@@ -143,7 +145,7 @@ class TypedGroupMemories final : public GroupMemories<P> {
   }
 
  private:
-  using Checks = typename InvariantsOf<Inner>::Type;
+  using Checks = typename ChecksOf<Inner>::Type;
   using Memory = Memories<Inner, Checks>;
   struct Whole {
     std::uint32_t checks = 0;

@@ -16,6 +16,13 @@
 namespace stampede {
 namespace {
 
+internal::RunNotes NotesOf(const ExploreReport& report) {
+  internal::RunNotes notes;
+  for (const Guarantee one : report.undeclared.List())
+    notes.Note(internal::CaveatKind::kUndeclaredViolation, EnumName(one));
+  return notes;
+}
+
 using internal::WithCommas;
 
 // "41 million"
@@ -81,11 +88,13 @@ std::string ShowHead(const ExploreReport& report) {
   }
   std::string text = "COMPLETE: no schedule within these bounds violates a checked invariant.\n";
   if (report.undecided) text = "UNDECIDED: a check gave up before reaching a result.\n";
+  if (!report.undeclared.empty())
+    text = "UNDECIDED: a schedule violates an undeclared guarantee.\n";
   if (!report.merged.empty())
     text = "UNDECIDED: the search may have treated different states as equal.\n";
   if (!report.cut_off.empty()) text = "CUT OFF " + report.cut_off + ": nothing was found so far.\n";
   for (const std::string& why : report.merged) text += "  " + why + ".\n";
-  return text;
+  return text + ShowCaveats(CaveatsOfUndeclared(NotesOf(report)));
 }
 
 }  // namespace
@@ -160,6 +169,8 @@ Evidence EvidenceOf(const ExploreReport& report) {
   if (report.undecided) evidence.caveats.push_back({kUndecided, "undecided", "A check gave up."});
   for (const std::string& why : report.merged)
     evidence.caveats.push_back({kUndecided, "merged states", why + "."});
+  for (Caveat& caveat : CaveatsOfUndeclared(NotesOf(report)))
+    evidence.caveats.push_back(std::move(caveat));
   if (!report.unsaved.empty())
     evidence.caveats.push_back({kBadInput, "checkpoint", report.unsaved});
   return evidence;

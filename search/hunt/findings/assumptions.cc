@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -11,6 +12,7 @@
 #include "stampede/core/internal/node_language.h"
 #include "stampede/core/json.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -64,6 +66,28 @@ class Experiments {
                         "your system promises progress only when all its nodes are up",
                         "repeat the hunt with --no-faults crash, or allow 0 crashes in " +
                             Hint("Budget", "{faults}"));
+    }
+    return "";
+  }
+
+  // A program has these faults unless it says otherwise, so its author may not know of them.
+  std::string OfDefaultFaults() const {
+    const auto needs = [this](std::string_view cause) {
+      const Scenario changed = WithoutCause(failing_, cause, protocol_);
+      return changed != failing_ && Passes(changed);
+    };
+    const NodeLanguage language = LanguageOfNodes();
+    if (language == NodeLanguage::kCpp && needs("sync-errors")) {
+      return Conclusion("if no sync fails", "your system need not survive a failed sync",
+                        "declare `static constexpr bool kSyncsFail = false;` in its class");
+    }
+    if (needs("store-short-pages") || needs("store-empty-pages") || needs("store-conflicts")) {
+      return Conclusion("without the short pages and conflicts of S3", "your store has neither",
+                        R"(declare ObjectStoreRole("store", StoreKind::kConsistent))");
+    }
+    if ((language == NodeLanguage::kCpp || language == NodeLanguage::kGo) && NeedsRestarts()) {
+      return Conclusion("without restarts", "your nodes never return after a crash",
+                        Hint("set .restarts = false in Budget", "set Restarts: false in {faults}"));
     }
     return "";
   }
@@ -139,6 +163,19 @@ class Experiments {
     return has_changed && Passes(changed);
   }
 
+  // The crashes go too. If they lasted, the run might pass only because it promises nothing.
+  bool NeedsRestarts() const {
+    if (!HasCause(failing_, "restart", protocol_)) return false;
+    Scenario changed = failing_;
+    std::erase_if(changed.steps, [](const scenario::Step& step) {
+      if (const auto* crash = std::get_if<scenario::Crash>(&step.action))
+        return !crash->node.is_client();
+      const auto* restart = std::get_if<scenario::Restart>(&step.action);
+      return restart != nullptr && !restart->node.is_client();
+    });
+    return Passes(changed);
+  }
+
   bool Restarts(scenario::Crash& crash) const {
     const auto restarts_it = [&](const scenario::Step& step) {
       const auto* restart = std::get_if<scenario::Restart>(&step.action);
@@ -211,7 +248,7 @@ std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const S
     const std::string of_progress =
         IsOfLiveness(violation.invariant) ? experiments.OfProgress() : "";
     const bool has_messages = !protocol.has_sockets() && !StepsAreOpaque(protocol.vocabulary());
-    return of_progress + "\n" + experiments.OfSize() + "\n" +
+    return of_progress + "\n" + experiments.OfDefaultFaults() + "\n" + experiments.OfSize() + "\n" +
            (has_messages ? experiments.OfNetwork(is_shrunk) : "");
   };
   const auto called = executor.Call(find);

@@ -40,13 +40,16 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
   std::vector<std::string> texts = ran.remarks;
   if (outcome.violation.has_value()) return texts;
   for (const internal::Caveat& caveat : internal::CaveatsOf(protocol)) {
-    // A hunt prints general remarks once. They would be noise under each file.
-    if (caveat.kind != internal::CaveatKind::kEnvironment || !caveat.brief.empty())
-      texts.push_back(caveat.text);
+    if (!IsRemark(caveat)) texts.push_back(caveat.text);
   }
-  for (const internal::Caveat& caveat : internal::EvidenceOf(outcome).caveats)
+  for (const internal::Caveat& caveat : Decide(internal::EvidenceOf(outcome)).caveats)
     texts.push_back(caveat.text);
   return texts;
+}
+
+// A run that ends in the violation that its file expects has shown what was asked.
+Guarantees UndeclaredIn(const RunOutcome& run) {
+  return run.violation.has_value() ? Guarantees() : run.undeclared();
 }
 
 // Flexible scenarios and saved findings may skip steps.
@@ -76,7 +79,7 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
     for (const bool without_defect : {false, true}) {
       if (without_defect && !other.passes_without_defect) break;
       const auto ran = internal::RunAttempt(protocol, other, without_defect, outputs);
-      if (!ran.ok() ||
+      if (!ran.ok() || !UndeclaredIn(ran->result.run).empty() ||
           !Disagreement(without_defect ? scenario::Expectation() : other.expect, ran->result)
                .empty()) {
         scenario = std::move(other);
@@ -155,6 +158,32 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   return attempt;
 }
 
+// Makes a result that has passed so far undecided, if the notes have an undeclared violation.
+void AddUndeclared(const internal::RunNotes& notes, ScenarioFileResult& result) {
+  if (!result.passed()) return;
+  for (const internal::Caveat& caveat : internal::CaveatsOfUndeclared(notes)) {
+    result.undecided = true;
+    result.failure += (result.failure.empty() ? "" : " ") + caveat.text;
+    result.explanation.insert(result.explanation.end(), caveat.advice.begin(), caveat.advice.end());
+  }
+}
+
+// The same for a run of `scenario`, which is explained as if the guarantee were declared.
+void AddUndeclared(const ProtocolDriver& protocol, scenario::Scenario scenario, bool without_defect,
+                   const RunOutcome& run, const ScenarioTrace& trace, ScenarioFileResult& result) {
+  if (!result.passed() || UndeclaredIn(run).empty()) return;
+  scenario.guarantees = scenario.guarantees.With({run.undeclared()});
+  const RunOutcome declared =
+      protocol.RunScenario(scenario, without_defect, {}).value_or(ScenarioResult()).run;
+  if (declared.violation.has_value()) {
+    result.explanation = Explain(protocol, scenario, without_defect, declared, trace.whole);
+    result.explanation.insert(result.explanation.begin(),
+                              internal::HeadlineOf(*declared.violation));
+  }
+  if (without_defect) result.variant = "without its defect";
+  AddUndeclared(run.notes, result);
+}
+
 // Adds what the search has found to `result`, which holds the verdict on the run `ran`.
 void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
                const ScenarioTrace& trace, ScenarioFileResult& result) {
@@ -176,6 +205,9 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
   for (const std::string& text : {rechecked.warning, rechecked.doubt}) {
     if (!text.empty()) result.warnings.push_back(text);
   }
+  if (result.passed() && !rechecked.undeclared_run.empty())
+    result.replay_command = command(rechecked.undeclared_run);
+  AddUndeclared(rechecked.undeclared, result);
   if (rechecked.stale.empty()) return;
   if (ran.run.violation.has_value() || !ran.stuck.empty()) {
     result.warnings.push_back("The file is stale. " + rechecked.stale);
@@ -258,11 +290,13 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   ScenarioResult& ran = attempt->result;
   if (auto status = CheckExpectedName(protocol, *scenario, ran.run); !status.ok()) return status;
   ineffective.AddRun(ran);
+  AddUndeclared(protocol, *scenario, false, ran.run, trace, result);
   AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
   if (scenario->passes_without_defect && result.passed()) {
     const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
     if (!without.ok()) return without.status();
+    AddUndeclared(protocol, *scenario, true, without->result.run, trace, result);
     // A step may be there for that run alone.
     ineffective.AddRun(without->result);
     std::erase_if(ran.idle, [&](std::size_t step) {

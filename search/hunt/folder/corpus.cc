@@ -13,6 +13,7 @@
 #include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/run_executor.h"
+#include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/stored_check.h"
@@ -109,6 +110,10 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
+    for (const internal::RunNotes& notes : {result->run.notes, rechecked.undeclared}) {
+      const auto caveats = internal::CaveatsOfUndeclared(notes);
+      if (verdict.violation.empty() && !caveats.empty()) verdict.stale = caveats[0].text;
+    }
     verdict.doubt = rechecked.doubt.empty() ? scenario.remark.value : rechecked.doubt;
     return verdict;
   };

@@ -108,6 +108,7 @@ void HuntConditions::Add(const HuntConditions& other) {
   }
   is_shard = true;
   has_time_limit |= other.has_time_limit;
+  if (faults_off.empty()) faults_off = other.faults_off;
   expects_finding &= other.expects_finding;  // or it would excuse the findings of the others
   findings_without_defect += other.findings_without_defect;
   rows.insert(rows.end(), other.rows.begin(), other.rows.end());

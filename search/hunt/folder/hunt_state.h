@@ -113,10 +113,11 @@ struct HuntConditions {
   bool expects_finding = false;
   // The number of findings if none of them needs the planted defect; else 0.
   std::uint64_t findings_without_defect = 0;
-  std::vector<FailureRow> rows = {};  // of a hunt with a baseline. Each shard has its own
+  std::vector<FailureRow> rows = {};         // of a hunt with a baseline. Each shard has its own
+  std::vector<std::string> faults_off = {};  // see FaultsThatAreOff()
   STAMPEDE_FIELDS(HuntConditions, caveats, allow_undecided, has_fewer_faults, is_shard,
                   was_interrupted, has_time_limit, corpus, expects_finding, findings_without_defect,
-                  rows)
+                  rows, faults_off)
 
   // For a merge.
   void Add(const HuntConditions& other);

@@ -90,7 +90,7 @@ HuntSummary SummaryOf(HuntDescription hunt, HuntState state, const HuntResult& r
 absl::Status CompleteSummary(HuntSummary& summary, const ProtocolRegistry& protocols) {
   if (summary.hunt.outline.has_value()) {
     const auto language = static_cast<NodeLanguage>(summary.hunt.outline->language);
-    SetLanguageOfNodes(language > NodeLanguage::kRustLibrary ? NodeLanguage::kOther : language);
+    SetLanguageOfNodes(language > NodeLanguage::kMaelstrom ? NodeLanguage::kOther : language);
   }
   return Upgrade(summary, protocols);
 }

@@ -93,6 +93,21 @@ void MoveOldFailuresToRows(HuntState& state) {
   std::erase_if(notes, is_old_failure);
 }
 
+// Runs only hinted at what guarantees now check, so these notes keep their exit code.
+void KeepHintsAsCaveats(HuntState& state) {
+  constexpr auto kHints =
+      Names("still-recovering", "not-ready", "silent-node", "shared-term", "lone-request",
+            "apart-when-idle", "unequal-commits", "applied-twice");
+  for (const RunNote& note : state.counts.notes.all) {
+    if (!state.conditions.has_value() || std::ranges::count(kHints, note.kind) == 0) continue;
+    state.conditions->caveats.push_back(
+        {kNothingFound, note.kind,
+         absl::StrCat("An earlier release noted ", note.kind, note.subject.empty() ? "" : " of ",
+                      note.subject, " in run seed ", note.run_seed,
+                      ". A new hunt checks that as a guarantee.")});
+  }
+}
+
 }  // namespace
 
 void Upgrade(HuntFolderContents& contents) {
@@ -101,6 +116,7 @@ void Upgrade(HuntFolderContents& contents) {
   if (state.hunt.empty())
     state.recorded = state.ended ? state.findings : std::min<std::uint64_t>(state.findings, 1);
   MoveOldFailuresToRows(state);
+  KeepHintsAsCaveats(state);
   for (int kernel = 1; kernel < kKernelVersion; ++kernel)
     absl::StrReplaceAll({{" --set kernel=" + std::to_string(kernel), ""}}, &contents.hunt.options);
   RenewSignatures(contents);

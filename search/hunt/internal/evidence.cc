@@ -223,15 +223,11 @@ class HuntCaveats {
   // Lasting faults may rule a few exams out by chance.
   void AddSkippedExams() {
     constexpr std::uint64_t kFew = 10;
-    const bool is_stuck = Has(CaveatKind::kStillRecovering);
-    if (!is_stuck && (Has(CaveatKind::kHaltedRuns) || Has(CaveatKind::kLivenessDisabled))) return;
+    if (Has(CaveatKind::kHaltedRuns) || Has(CaveatKind::kLivenessDisabled)) return;
     for (const RunNote& exams : totals_.notes.Of(CaveatKind::kExam)) {
       if (exams.met > 0) continue;
-      Add(CaveatKind::kExam,
-          {WithCommas(exams.due),
-           is_stuck ? "a node was still recovering" : "the protocol did not guarantee progress"},
-          LookAt(exams.run_seed));
-      AcceptIf(!is_stuck && exams.due < kFew);
+      Add(CaveatKind::kExam, {WithCommas(exams.due)}, LookAt(exams.run_seed));
+      AcceptIf(exams.due < kFew);
     }
   }
 
@@ -348,22 +344,6 @@ class HuntCaveats {
     }
   }
 
-  // Only a protocol with an object store has these tallies.
-  void AddStoreFaultsThatAreOff() {
-    using enum FaultKind;
-    if (outline_.Has("s3")) return;  // then the user has switched them off
-    std::vector<std::string> off;
-    for (const FaultKind kind : {kStoreShortPages, kStoreEmptyPages, kStoreConflicts}) {
-      const std::string name(EnumName(kind));
-      if (TallyNamed(totals_.named.faults, name) != nullptr && !Had(kind) &&
-          std::ranges::count(summary_.state.possible_faults, name) == 0)
-        off.push_back(name);
-    }
-    if (off.empty()) return;
-    Add(CaveatKind::kStoreFaultsOff, {absl::StrJoin(off, ", ")},
-        {"Hunts inject them into ObjectStoreRole(\"store\", stampede::StoreKind::kS3)."});
-  }
-
   void AddChecksThatAreOff() {
     if (outline_.Has("binaries") || totals_.runs == 0) return;  // nothing was reported
     const auto has = [this](std::string_view name) {            // a part puts its name in front
@@ -383,13 +363,11 @@ class HuntCaveats {
 
   // Only a hunt has enough runs to say so.
   void AddGuarantees() {
-    for (const CaveatKind kind : {CaveatKind::kUndeclared, CaveatKind::kUncheckedGuarantee}) {
-      std::vector<std::string> names;
-      for (const RunNote& note : totals_.notes.Of(kind)) {
-        if (note.met == 0) names.push_back(note.subject);
-      }
-      if (!names.empty()) Add(kind, {absl::StrJoin(names, ", ")});
+    std::vector<std::string> names;
+    for (const RunNote& note : totals_.notes.Of(CaveatKind::kUncheckedGuarantee)) {
+      if (note.met == 0) names.push_back(note.subject);
     }
+    if (!names.empty()) Add(CaveatKind::kUncheckedGuarantee, {absl::StrJoin(names, ", ")});
   }
 
   // Only a protocol that can have these faults has their tallies.
@@ -467,7 +445,6 @@ std::vector<Caveat> CaveatsOfRuns(const HuntSummary& summary, const CommandOfSee
     caveats.AddGuarantees();
     caveats.AddUnwiped();
     caveats.AddMissingSymptoms();
-    caveats.AddStoreFaultsThatAreOff();
   }
   for (const std::string& name : NeverCameUp(summary.required(), CoveredTotals(totals)))
     all.push_back(MakeCaveat(CaveatKind::kRequired, {name}));
@@ -569,13 +546,18 @@ void AddCases(const Verdict& verdict, const std::string& group, std::vector<Juni
 
 void AddKeys(const Verdict& verdict, Json& json) {
   json["exit_code"] = verdict.code;
-  Json& caveats = json["not_checked"] = Json::array();
-  for (const Caveat& caveat : verdict.caveats) {
-    caveats.push_back({{"name", caveat.name},
-                       {"text", caveat.text},
-                       {"exit_code", caveat.code},
-                       {"kind", std::string(EnumName(caveat.kind))}});
-  }
+  const auto add = [&json](const char* key, std::span<const Caveat> caveats) {
+    Json& list = json[key] = Json::array();
+    for (const Caveat& caveat : caveats) {
+      list.push_back({{"name", caveat.name},
+                      {"text", caveat.text},
+                      {"exit_code", caveat.code},
+                      {"kind", std::string(EnumName(caveat.kind))}});
+      if (caveat.kind == CaveatKind::kUndeclaredViolation) list.back()["advice"] = caveat.advice;
+    }
+  };
+  add("not_checked", verdict.caveats);
+  if (!verdict.remarks.empty()) add("remarks", verdict.remarks);
 }
 
 }  // namespace stampede::internal

@@ -26,7 +26,7 @@ Evidence EvidenceOf(std::span<const ScenarioFileResult> results);
 
 // A case for each caveat: it fails if the caveat calls for an exit code, and is skipped otherwise.
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases);
-// Adds the keys "exit_code" and "not_checked".
+// Adds the keys "exit_code", "not_checked" and "remarks".
 void AddKeys(const Verdict& verdict, Json& json);
 
 }  // namespace stampede::internal

@@ -21,6 +21,11 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
   if (!unspoiled.ok()) return unspoiled.status();
   std::vector<SabotageHunt> hunts;
   for (const Sabotage kind : kinds) {
+    if (kinds.size() > 1 && protocol.Allows(kind, (*unspoiled)->SpecOf(0))) {
+      hunts.emplace_back(SabotageHunt{kind}).is_allowed = true;
+      if (on_hunt) on_hunt(hunts.back());
+      continue;
+    }
     choices.sabotage = kind;
     const auto runs = protocol.Open(choices);
     if (!runs.ok()) return runs.status();
@@ -50,6 +55,7 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
 Evidence EvidenceOf(std::span<const SabotageHunt> hunts) {
   Evidence evidence;
   for (const SabotageHunt& hunt : hunts) {
+    if (hunt.is_allowed) continue;
     ++evidence.checked;
     const std::string name(EnumName(hunt.kind));
     if (hunt.invariant == kInternalErrorName) ++evidence.contradictions;
@@ -64,6 +70,7 @@ Evidence EvidenceOf(std::span<const SabotageHunt> hunts) {
 
 std::string ShowOutcome(const SabotageHunt& hunt) {
   const std::string runs = Counted(hunt.runs, "run", "runs");
+  if (hunt.is_allowed) return "skipped: the consistency model allows it";
   if (hunt.noticed()) return "noticed by " + hunt.invariant + " within " + runs;
   if (hunt.fails_anyway) {
     return "undecided: run seed " + std::to_string(hunt.run_seed) +

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/sabotage.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/internal/verdict.h"
-#include "stampede/sim/sabotage.h"
 
 namespace stampede::internal {
 
@@ -24,6 +24,7 @@ struct SabotageHunt {
   std::string invariant = {};  // that noticed; empty if none did
   std::uint64_t run_seed = 0;  // of that run
   bool fails_anyway = false;   // that run violates an invariant without the saboteur, too
+  bool is_allowed = false;     // by the consistency model, so it was not hunted
   bool interrupted = false;
 
   bool noticed() const { return !invariant.empty() && !fails_anyway; }

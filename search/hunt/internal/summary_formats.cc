@@ -75,6 +75,7 @@ Json SummaryToJson(const HuntSummary& summary, const Verdict& verdict) {
   json["fingerprint"] = std::to_string(totals.fingerprint);
   json["findings"] = ToJson(summary.failing_runs());
   json["undecided"] = ToJson(totals.undecided);
+  json["faults_off"] = summary.conditions().faults_off;
   if (totals.undecided > 0) {
     json["undecided_run_seed"] = std::to_string(totals.undecided_seed);
   }

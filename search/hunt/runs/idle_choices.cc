@@ -74,7 +74,7 @@ std::string WhyNot(FaultKind kind, const SwarmShape& shape, const ProtocolDriver
       return unless(store_has_it(), "the store's role does not have StoreKind::kS3");
     case FaultKind::kSyncErrors:
       return unless(shape.syncs_fail,
-                    internal::Hint("the nodes have no files, or do not declare kSyncsFail",
+                    internal::Hint("the nodes have no files, or have kSyncsFail = false",
                                    "the nodes have no files"));
     default:
       return unless((kind != FaultKind::kCrash && !IsLasting(kind)) || shape.budget.crashes > 0,
@@ -226,6 +226,35 @@ std::vector<SwarmShape> SampleShapes(const SeededRuns& runs) {
     shapes.push_back(runs.protocol().ShapeOf(runs.SpecOf(seed)));
   }
   return shapes;
+}
+
+std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs) {
+  using enum FaultKind;
+  const ProtocolDriver& protocol = runs.protocol();
+  const std::vector<SwarmShape> shapes = SampleShapes(runs);
+  const FaultChoice chosen = runs.SpecOf(0).settings.faults;
+  const auto in_some_budget = [&shapes](const auto& test) {
+    return std::ranges::any_of(shapes, test, &SwarmShape::budget);
+  };
+  std::vector<std::string> off;
+  for (const FaultRow& row : kFaultTable) {
+    const FaultKind kind = row.kind;
+    // These follow from others, or from the kind of network and the size of the cluster.
+    const bool follows = IsLasting(kind) || IsCut(kind) || kind == kTargetedCrash ||
+                         kind == kDuplicate || kind == kReorder || kind == kSlowLink ||
+                         kind == kLie || kind == kTwin || kind == kUpgrade;
+    const bool applies =
+        WhatIsLacking(row.needs, protocol).empty() && !(NodesAreLibrary() && IsOfFiles(kind)) &&
+        (protocol.has_disks() || (kind != kSlowDisk && kind != kFullDisk)) &&
+        (kind != kClientCrash || (protocol.has_clients() && !RunsAreSlow(protocol.vocabulary())));
+    if (!follows && applies && chosen.Allows(kind) &&
+        !WhyImpossible(kind, shapes, protocol).empty())
+      off.emplace_back(kind == kCrash ? "permanent crashes" : EnumName(kind));
+  }
+  if (protocol.has_disks() && !in_some_budget(&FaultBudget::wipes)) off.emplace_back("wiped disks");
+  if (!in_some_budget([](const FaultBudget& budget) { return budget.byzantine > 0; }))
+    off.emplace_back("Byzantine nodes");
+  return off;
 }
 
 std::string WhyImpossible(FaultKind kind, std::span<const SwarmShape> shapes,

@@ -23,6 +23,10 @@ IdleChoices FindIdleChoices(const RunChoices& choices, const SeededRuns& runs,
 // The shapes of enough runs to have every number of replicas and most settings.
 std::vector<SwarmShape> SampleShapes(const SeededRuns& runs);
 
+// The faults that could reach the protocol, but that its declarations leave off. Those that the
+// options of the hunt turn off are not among them.
+std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs);
+
 // Why no run of these shapes can have this kind of fault; "" if some can.
 std::string WhyImpossible(FaultKind kind, std::span<const SwarmShape> shapes,
                           const ProtocolDriver& protocol);

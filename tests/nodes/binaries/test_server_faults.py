@@ -38,11 +38,23 @@ while True:
         peer.send(b"1")
         peer.send(b"%d" % int.from_bytes(os.urandom(6)))
 """
+PLAIN_ID_SERVER = """
+import contextlib, os, socket
+listener = socket.create_server(("", 7000))
+while True:
+    with contextlib.suppress(OSError), listener.accept()[0] as peer:
+        peer.sendall(b"%d\\n" % int.from_bytes(os.urandom(6)))
+"""
 ID_CLIENT = """
 while read -r; do
   id=; read -r -t 0.2 id </dev/tcp/node/7000
   [[ $id != 1 ]] || exit 1
   [[ $id ]] && echo '{"value": '$id'}' || echo '{"error": "timeout"}'
+done
+"""
+CLIENT_OF_NODE_0 = """
+while read -r; do
+  read -r -t 0.2 id </dev/tcp/node-0/7000 && echo '{"value": '$id'}' || echo '{"error": "timeout"}'
 done
 """
 
@@ -165,6 +177,29 @@ def test_a_fault_lasts_only_where_a_node_may_be_lost(tmp_path, kind):
     assert times({"faults": {"off": [kind.removeprefix("lasting-")]}}, **lost) == 0
 
 
+def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
+    def hunt_with(**keys):
+        client = {"command": ["bash", "-c", CLIENT_OF_NODE_0]}
+        role = {"count": 3, "ready": {"port": 7000}}
+        server = ["python3", "-Sc", PLAIN_ID_SERVER]
+        keys |= {"client": client, "workload": "unique-ids"}
+        return hunt(cluster(tmp_path, server, role, **keys), "--no-shrink", "--repeat-every=0", runs=20)
+
+    code, said = hunt_with()
+    assert code == 4 and '"crashes": 1,' in said and '"crashes": 0,' in said, said
+    assert hunt_with(faults={"crashes": 1})[0] == 1
+    code, said = hunt_with(faults={"crashes": 0})
+    assert code == 0 and "Faults that are off: permanent crashes" in said, said
+
+
+@pytest.mark.parametrize(("program", "is_off"), [("/bin/sleep", True), ("/bin/tail", False)])
+def test_faults_can_be_off_for_one_program(tmp_path, program, is_off):
+    command = [program, "9999"] if is_off else [program, "-f", "/dev/null"]
+    option = cluster(tmp_path, command, faults={"off_for": {"sleep": ["sync-errors"]}})
+    summary = json.loads(hunt(option, "--format=json", runs=1)[1])["hunt"]
+    assert ("sync-errors" in summary["faults_off"]) == is_off
+
+
 @pytest.mark.parametrize(("kind", "key"), [("crash", '"crashes"'), ("rot", '"rots"')])
 def test_a_role_cannot_ask_for_a_fault_that_the_cluster_forbids(tmp_path, kind, key):
     code, said = hunt(cluster(tmp_path, ["sleep", "9999"], {"faults": [kind]}))
@@ -204,7 +239,7 @@ def test_a_role_gets_only_its_faults(tmp_path, faults, summary, gets):
     worker = {"name": "worker", "count": 2, "command": ["sleep", "9999"]}
     roles = [worker | {"name": "db", "count": 1, "faults": faults}, worker]
     option = cluster(tmp_path, "", roles=roles, faults={"crashes": 1})
-    assert f"db gets {summary}." in hunt(option, runs=1)[1]
+    assert f"db gets {summary}." in hunt(option, "--coverage", runs=1)[1]
     seen = {"r0": set(), "r1": set()}
     for seed in range(1, 41):
         stampede(

@@ -127,7 +127,8 @@ def test_faults_strike_a_first_start_only_if_asked(tmp_path, at_start):
     first = f"mkdir begun || {FAILS}; sleep 0.5; echo up; {IDLE}"
     role = {"first_command": first, "ready": {"line": "up"}}
     faults = {"at_start": at_start, "power_failures": False}
-    code, said = hunt(cluster(tmp_path, role=role, faults=faults), "--no-shrink", runs=60)
+    option = cluster(tmp_path, role=role, faults=faults, waives=["ready-after-restart"])
+    code, said = hunt(option, "--no-shrink", runs=60)
     assert code == int(at_start), said
 
 

@@ -218,6 +218,8 @@ def test_go_gets_the_module_from_git(repository, go_project, tmp_path):
 def test_a_clean_hunt_ends_with_four_lines():
     code, said = stampede("hunt", "abd", "--seed=1", "--runs=1000")
     off, tried, unchecked, verdict = said.splitlines()[1:]
-    assert off.startswith("Standard checks that are off") and "durable-term (term, vote)" in off
+    assert off == "Faults that are off: wiped disks, Byzantine nodes"
     assert code == 0 and tried.startswith("1,000 runs, ") and verdict == "Nothing found."
     assert "checked for safety only" in unchecked
+    said = stampede("hunt", "abd", "--seed=1", "--runs=10", "--coverage")[1]
+    assert "Standard checks that are off" in said and "durable-term (term, vote)" in said

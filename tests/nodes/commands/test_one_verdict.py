@@ -24,11 +24,11 @@ import sys, stampede
 class Store(stampede.Node):
     value = None
     def on_start(self):
-        self.env.report(recovering=True)
+        self.env.report(recovering=self.env.id == 1 or "all" in sys.argv)
     def on_request(self, request):
         if self.env.id != 0:
             return self.env.reply_error(request, "temporarily-unavailable")
-        if request["type"] == "write" and not sys.argv[1:]:
+        if request["type"] == "write" and "forgets" not in sys.argv:
             self.value = request["value"]
         self.env.reply(request, *[self.value] * (request["type"] == "read"))
 stampede.serve(Store, name="t", workload="register", faults=stampede.Faults(restarts=False))
@@ -62,7 +62,10 @@ def report(**keys):
 
 
 def summary(said):
-    return json.loads(re.search(r'^\{"hunt".*', said, re.M)[0])["hunt"]
+    found = json.loads(re.search(r'^\{"hunt".*', said, re.M)[0])["hunt"]
+    for caveat in found["not_checked"]:
+        caveat.pop("advice", None)  # its command needs the nodes, which `merge` may lack
+    return found
 
 
 def kinds(option, *options, runs=2):
@@ -81,12 +84,12 @@ def subject(request, folder, adapter, has_bug):
         return (
             [node],
             ["--faults=none", "--strategy=swarm", "--events=200"],
-            None if has_bug else "exam",
+            None if has_bug else "undeclared-violation",
         )
     if adapter == "go":
         project = request.getfixturevalue("go_project")
         subprocess.run(["go", "build", "-o", folder / "node"], cwd=project, check=True)
-        return [f"--node={folder}/node"], ["--saboteur=wrong-answer"] * has_bug, "environment"
+        return [f"--node={folder}/node"], ["--saboteur=wrong-answer"] * has_bug, None
     if adapter == "maelstrom":
         return (
             maelstrom_node("echo"),
@@ -176,26 +179,30 @@ def test_a_directory_that_an_earlier_version_could_not_read_opens(tmp_path):
 # --- Nothing is skipped in silence
 
 
-def test_a_hunt_without_any_exam_is_undecided_whatever_else_is_disabled(request, tmp_path):
+def test_nodes_that_all_stay_recovering_are_no_pass_whatever_else_is_disabled(request, tmp_path):
     (node,), own, _ = subject(request, tmp_path, "python", False)
-    code, found = kinds(node, *own, "--disable=failed-operations", runs=6)
-    assert code == 4 and {"exam", "still-recovering"} <= found
+    code, found = kinds(node + " all", *own, "--disable=failed-operations", runs=30)
+    assert code == 4 and "halted-runs" in found
 
 
 @pytest.mark.parametrize("ready", [{"line": "up"}, {"command": "pgrep -f 'sleep [9]999'"}])
 @pytest.mark.parametrize("pause", [1, 8888])
 def test_a_server_must_become_ready_after_a_restart(tmp_path, ready, pause):
     script = f"test -e seen && sleep {pause}; touch seen; sync; echo up; exec sleep $((9998 + 1))"
-    code, found = kinds(
-        cluster(tmp_path, script, {"ready": ready}), "--faults=restart,kill", runs=8
-    )
-    assert code == 0 and ("not-ready" in found) == (pause > 1)
+    for key, code in {None: 4, "guarantees": 1, "waives": 0}.items():
+        keys = {key: ["ready-after-restart"]} if key else {}
+        option = cluster(tmp_path, script, {"ready": ready}, **keys)
+        assert kinds(option, "--faults=restart,kill", runs=8)[0] == code * (pause > 1)
 
 
-def test_a_stuck_node_of_maelstrom_is_named(tmp_path):
+def test_a_stuck_node_of_maelstrom_violates_a_guarantee(tmp_path):
     (tmp_path / "node.py").write_text(LOSES_REPLIES)
     program = [f"--maelstrom=python3 -S {tmp_path}/node.py", "--workload=echo", "--node-count=2"]
-    assert "silent-node" in kinds(*program, "--availability=0.01", runs=8)[1]
+    code, said = hunt(*program, "--availability=0.01", runs=8)
+    assert code == 4 and "  --waive every-node-responds" in said, said
+    for option, code in {"--guarantees": 1, "--waive": 0}.items():
+        given = [option, "every-node-responds,lone-requests", "--availability=0.01"]
+        assert kinds(*program, *given, runs=8)[0] == code
 
 
 def test_a_handful_of_runs_is_too_few(tmp_path):

@@ -66,19 +66,24 @@ class Project:
         return self.story.exists()
 
 
+def forget_guarantees(scenario):
+    """Makes it a file of an earlier release."""
+    del scenario["guarantees"], scenario["waives"]
+
+
 @pytest.fixture
 def node(tmp_path):
     (tmp_path / "node.py").write_text(NODE)
     return lambda *words: shlex.join([sys.executable, "node.py", *words])
 
 
-def test_an_older_file_that_fails_only_with_a_guarantee_is_stale(tmp_path, node):
+def test_an_older_file_that_violates_an_undeclared_guarantee_is_undecided(tmp_path, node):
     project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
-    project.edit(lambda scenario: scenario.pop("guarantees"))
+    project.edit(forget_guarantees)
     (project.story.parent / "story.trace.jsonl.zst").unlink()
     for words in (["run"], ["replay"], ["hunt", "--runs=2", "--faults=none"]):
         code, said = project.do(node("falls"), *words, project.test)
-        assert code == 4 and "only with the guarantee monotonic-terms" in said, said
+        assert code == 4 and "monotonic-terms is neither declared nor waived" in said, said
     assert project.survives_pruning(node("falls"))
 
     assert project.do(node(), "run", project.test, "--search=none")[0] == 0
@@ -87,17 +92,17 @@ def test_an_older_file_that_fails_only_with_a_guarantee_is_stale(tmp_path, node)
     assert not project.survives_pruning(node("falls"))
 
 
-def test_an_older_finding_of_unequal_commits_is_stale(tmp_path):
+def test_an_older_finding_of_unequal_commits_is_undecided(tmp_path):
     node = python("backups.py", "commits-converge")
     project = Project(tmp_path, node, "--replicas=3", "--defect=counts-reads")
-    project.edit(lambda scenario: scenario.pop("guarantees"))
+    project.edit(forget_guarantees)
     code, said = project.do(python("backups.py"), "run", project.test, "--search=none")
-    assert code == 4 and "only with the guarantee commits-converge" in said, said
+    assert code == 4 and "commits-converge is neither declared nor waived" in said, said
 
 
 def test_an_older_file_is_also_searched_with_the_guarantee(tmp_path, node):
     project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
-    project.edit(lambda scenario: scenario.pop("guarantees"))
+    project.edit(forget_guarantees)
     assert project.do(node("falls", "late"), "run", project.test, "--search=none")[0] == 0
     code, said = project.do(node("falls", "late"), "run", project.test, "--search=near")
     assert code == 4 and "monotonic-terms" in said, said
@@ -114,25 +119,28 @@ def test_a_guarantee_of_the_post_recovery_check_is_turned_on_again(tmp_path, def
         code, said = project.do(python("assumes.py", "batches"), *words)
         assert code == 1 and f"checks the guarantee {guarantee}" in said, said
 
-    # No release checked these without a declaration, so an older test only names them.
-    project.edit(lambda scenario: scenario.pop("guarantees"))
+    project.edit(forget_guarantees)
     code, said = project.do(python("assumes.py", "batches"), "run", project.test, "--search=none")
-    assert code == 0 and "only with the guarantee" in said, said
+    assert code == 4 and f"{guarantee} is neither declared nor waived" in said, said
 
 
-@pytest.mark.parametrize("edit", ["unchecked", "terms-restart-with-epochs"])
-def test_a_check_that_cannot_be_turned_on_makes_every_form_stale(tmp_path, node, edit):
-    declared = ["monotonic-terms", "terms-span-epochs"]
-    project = Project(tmp_path, node("falls", *declared), "--replicas=2")
+def test_a_stored_finding_is_checked_although_the_program_no_longer_lists_its_check(tmp_path, node):
+    project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
     for words in (
         ["run", project.test, "--search=none"],
         ["replay", project.story, "--search=none"],
         ["replay", project.trace, "--tolerant"],
         ["rerun", "found"],
     ):
-        code, said = project.do(node(edit), *words)
-        assert code == 4 and "stale" in said, said
-    assert project.survives_pruning(node(edit))
+        assert project.do(node("falls", "unchecked"), *words)[0] == 1
+        assert project.do(node("unchecked"), *words)[0] == 0
+
+
+def test_a_file_whose_guarantee_the_program_now_denies_is_stale(tmp_path, node):
+    project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
+    project.edit(lambda scenario: scenario["guarantees"].append("terms-span-epochs"))
+    code, said = project.do(node("terms-restart-with-epochs"), "run", project.test, "--search=none")
+    assert code == 4 and "stale" in said, said
 
 
 def test_a_limit_cannot_be_lost(tmp_path, node):

@@ -7,21 +7,6 @@ import pytest
 
 from conftest import count, hunt, python, stampede
 
-DEFECTS = {
-    "never-flushes": ("lone-requests", "did not reply to a lone request"),
-    "one-node-is-stuck": ("every-node-responds", "ignored their last requests"),
-}
-
-
-@pytest.mark.parametrize("defect", DEFECTS)
-def test_silence_is_a_caveat_and_by_declaration_a_violation(defect):
-    guarantee, caveat = DEFECTS[defect]
-    options = ["--replicas=3", "--faults=drop", "--defect", defect]
-    code, said = hunt(python("assumes.py", "batches"), *options, runs=60)
-    assert code == 0 and caveat in " ".join(said.split()) and guarantee in said, said
-    code, said = hunt(python("assumes.py", "batches", guarantee), *options, runs=300)
-    assert code == 1 and "has not replied to a request that was sent once" in said, said
-
 
 def test_a_correct_server_keeps_both_guarantees():
     node = python("assumes.py", "batches", "lone-requests", "every-node-responds")

@@ -8,10 +8,7 @@ import pytest
 from conftest import count, hunt, python, stampede
 
 OPTIONS = ["--replicas=3", "--faults=partition,drop"]
-CASES = {
-    "sends-once": ("converges-when-idle", "did not converge while the clients were idle"),
-    "counts-reads": ("commits-converge", "equal `data` but unequal `committed`"),
-}
+CASES = {"sends-once": "converges-when-idle", "counts-reads": "commits-converge"}
 
 
 def test_correct_backups_keep_both_guarantees():
@@ -21,13 +18,13 @@ def test_correct_backups_keep_both_guarantees():
 
 
 @pytest.mark.parametrize("defect", CASES)
-def test_it_is_a_caveat_and_by_declaration_a_violation(defect, tmp_path):
-    guarantee, caveat = CASES[defect]
+def test_it_is_undecided_and_by_declaration_a_violation(defect, tmp_path):
+    guarantee = CASES[defect]
     code, said = hunt(python("backups.py"), *OPTIONS, "--defect", defect, runs=150)
-    assert code == 0 and caveat in " ".join(said.split()) and guarantee in said, said
+    assert code == 4 and f"{guarantee} is neither declared nor waived" in said, said
 
     # The run that the caveat names is one that fails with the guarantee.
-    seed = re.search(r"Look at it: .*' (\d+) --", said)[1]
+    seed = re.search(r"See it: .*' (\d+) --", said)[1]
     node = python("backups.py", guarantee)
     trace = tmp_path / "run.jsonl"
     code, said = stampede("replay", seed, *OPTIONS, "--defect", defect, "--trace", trace, node=node)
@@ -62,5 +59,5 @@ def test_a_file_that_only_loses_a_message_needs_the_guarantee_or_settle(tmp_path
         return stampede("run", file, node=python("backups.py", *guarantees))
 
     code, said = run([])
-    assert code == 0 and "converges-when-idle" in said, said
+    assert code == 4 and "converges-when-idle" in said, said
     assert run(["converges-when-idle"])[0] == run([], {"settle": True})[0] == 1

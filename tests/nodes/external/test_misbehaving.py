@@ -84,8 +84,6 @@ def test_a_print_does_no_harm_and_shows_in_its_step():
         (says('[{"do":"set-timer","name":"tick"}]'), "it has no key 'after'"),
         (says('[{"do":"set-timer","name":"tick","after":0.5}]'), "not '0.5'"),
         (says('[{"do":"mark","name":"x"}]'), "no declared mark; there are none"),
-        (says('[{"do":"report","leading":true}]'), "needs 'election-safety' among the checks"),
-        (says('[{"do":"execute","index":1,"command":1}]'), "needs 'same-commands'"),
         (says('[{"do":"reply","client":0,"id":1}]'), "no node has got request 1"),
     ],
 )

@@ -20,16 +20,13 @@ def test_a_correct_server_passes(workload):
 )
 def test_the_saboteur_is_caught(workload):
     node = python("server.py", workload)
-    # Adding an element twice changes nothing.
-    kinds = ["wrong-answer", "stale", "forgets"] if workload == "set" else [None]
     # A second write to a register shows only if three other operations fall around it.
     size = [] if workload == "register" else SHORT
-    for kind in kinds:
-        only = ["--saboteur", kind] if kind else []
-        code, said = stampede(
-            "hunt", "--sabotage", *only, "--runs", 1000, "--seed", 1, "--jobs", 1, *size, node=node
-        )
-        assert code == 0 and "noticed by linearizability" in said, said
+    options = ["--sabotage", "--runs", 1000, "--seed", 1, "--jobs", 1, *size]
+    code, said = stampede("hunt", *options, node=node)
+    assert code == 0 and "noticed by linearizability" in said, said
+    # Adding an element twice changes nothing.
+    assert said.count("skipped: the consistency model allows it") == (workload == "set"), said
 
 
 def test_the_saboteur_is_caught_in_go(go_project):

@@ -113,7 +113,7 @@ def test_the_exam_finds_an_operation_that_is_always_aborted() -> None:
 
 
 def test_a_store_may_have_a_node_that_serves_nobody() -> None:
-    code, said = hunt(node("lin-kv", "one-server"), runs=3)
+    code, said = hunt(node("lin-kv", "one-server"), "--waive=every-node-responds", runs=3)
     assert code == 0 and "answers-of-r1 had nothing to check" in said, said
 
 

@@ -79,5 +79,6 @@ stampede.serve(
     faults=stampede.Faults(crashes=0),
     progress="whole-network",
     checks=["election-safety"],
+    waives=["durable-term"],  # only the controller stores the term
     defects={"trusts-first-term": "a node that leads again keeps the value of its first term"},
 )

@@ -14,6 +14,7 @@
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
+#include "stampede/hunt/files/files.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/without_defect.h"
@@ -414,6 +415,35 @@ class OneHunt {
     return !groups.empty() && needless_.size() == groups.size();
   }
 
+  // Reports one run that violated the undeclared guarantee. With the guarantee declared, that run
+  // is an ordinary finding. The summary has the verdict and the run seed, whatever happens here.
+  absl::Status ReportUndeclared(const internal::RunNote& note) const {
+    const auto chosen =
+        OpenRunsOf(program_, options_.context.protocols, std::string(chosen_.protocol->name()),
+                   chosen_.choice_options + " --guarantees " + ShellWord(note.subject), "");
+    if (!chosen.ok()) return chosen.status();
+    const auto made = executor_.MakeRun(*chosen->runs, note.run_seed);
+    if (!made.ok() || !made->outcome.violation.has_value()) return made.status();
+    std::optional<ShrinkLimits> limits = ShrinkLimitsOf(options_, nullptr);
+    if (limits.has_value()) limits->rules = nullptr;
+    const FindingReporter reporter(program_, *chosen, options_.children, limits);
+    const std::string folder =
+        folder_ == nullptr ? "" : options_.out + "/undeclared/" + note.subject;
+    auto report = reporter.Report({0, made->outcome}, folder);
+    if (!report.ok()) return report.status();
+    report->run.reset();
+    if (options_.human()) {
+      std::cout << "\nIf the guarantee " << note.subject << " should hold:\n"
+                << reporter.Show(*report, options_.whole_findings) << "\n";
+    } else if (options_.format == "json") {
+      Json json = FindingToJson(*report);
+      json["guarantee"] = note.subject;
+      std::cout << JsonLine(Json{{"undeclared", json}}) << "\n";
+    }
+    if (folder.empty()) return absl::OkStatus();
+    return WriteFile(folder + "/" + kStoryName + ".txt", ShowFinding(*report));
+  }
+
   // Prints the summary, and returns the exit code.
   int Conclude(HuntSummary& summary) const {
     if (const auto found = summary.nondeterministic(); !found.empty()) {
@@ -424,6 +454,13 @@ class OneHunt {
     const internal::Verdict verdict =
         internal::VerdictOn(summary, reporter_.options().replay_command,
                             options_.exit_zero && !options_.expect_finding);
+    for (const internal::RunNote& note :
+         summary.state.counts.notes.Of(internal::CaveatKind::kUndeclaredViolation)) {
+      // A finding that fails the hunt must not be pushed off the screen.
+      if (verdict.code == kViolationFound || ListenForInterrupts().load()) break;
+      if (const absl::Status status = ReportUndeclared(note); !status.ok())
+        LogError(note.subject + ": " + std::string(status.message()));
+    }
     SummaryOutput output{.program = program_,
                          .format = options_.format,
                          .replay_command = reporter_.CommandFor("replay", "SEED --shrunk"),
@@ -457,7 +494,8 @@ class OneHunt {
         .corpus = known_.results(),
         .expects_finding = options_.expect_finding,
         .findings_without_defect = findings_without_defect_,
-        .rows = rows_};
+        .rows = rows_,
+        .faults_off = faults_off_};
     for (const auto* more : {&failed_, &unusable_entries_, &needless_, &baseline_caveats_})
       conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
@@ -472,6 +510,7 @@ class OneHunt {
   HuntPlan plan_;
   const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
   const std::vector<internal::Caveat> standing_caveats_;
+  const std::vector<std::string> faults_off_ = internal::FaultsThatAreOff(*chosen_.runs);
   std::string line_typed_;  // the arguments after the program's name
   std::unique_ptr<HuntFolder> folder_;
   ProgressLine line_;

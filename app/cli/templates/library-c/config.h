@@ -14,8 +14,8 @@
 // duplicated, and are lost only when their connection breaks.
 #define STAMPEDE_ORDERED false
 // True if a minority of nodes may fail for ever, as with Raft or Paxos. The stand-in library has a
-// fixed primary, so all its faults must end.
-#define STAMPEDE_LASTING_FAULTS false
+// fixed primary, so all its faults must end. This becomes true when you replace it.
+#define STAMPEDE_LASTING_FAULTS !STAMPEDE_HAS_STANDIN
 // Who must make progress while faults last (docs/liveness.md). Begin with "whole-network": the
 // nodes that run, if no link is broken. Use "led-majority" if the library has pre-vote and
 // check-quorum, or "connected-majority" if it promises progress for any connected majority.
@@ -25,8 +25,8 @@
 #define STAMPEDE_KEEPS_TERM false
 // With that, node_status is also called from inside stampede_send. False if both take one lock.
 #define STAMPEDE_STATUS_IS_REENTRANT true
-// Stricter checks (docs/node-reports.md), with commas. Raft has "monotonic-terms, stable-votes".
-// Remove this one if your library repairs a node that is behind only when requests arrive.
+// Violating one of these guarantees fails a run (docs/guarantees.md). STAMPEDE_WAIVES lists those
+// that are not checked, and violating any other makes a hunt undecided.
 #define STAMPEDE_GUARANTEES "converges-when-idle"
 // Bugs that you can switch on, with commas, to see whether hunts find them.
 #define STAMPEDE_DEFECTS "planted-defect"

@@ -82,6 +82,8 @@ if __name__ == "__main__":
         # Neither a request nor a backup that is behind waits for another request.
         guarantees=["lone-requests", "every-node-responds", "converges-when-idle"],
         invariants=[primary_is_ahead],
-        faults=stampede.Faults(crashes=0),  # no failover, so every crashed node must restart
+        # Nobody replaces PRIMARY, so no node may be lost or cut off permanently. Delete these two
+        # lines if your nodes fail over.
+        faults=stampede.Faults(crashes=0),
         progress="whole-network",
     )

@@ -133,7 +133,7 @@ struct ProtocolName {
   // the replicas remains, and any replica may restart with its disk.
   static constexpr int Majority(std::size_t replicas) { return static_cast<int>(replicas / 2 + 1); }
   static stampede::FaultBudget Budget(const stampede::Cluster<ProtocolName>& cluster) {
-    return {.crashes = cluster.replicas - Majority(cluster.replicas), .restarts = true};
+    return {.crashes = cluster.replicas - Majority(cluster.replicas)};
   }
   static bool WithinFaultModel(const stampede::Cluster<ProtocolName>& cluster,
                                std::span<const Replica>, const stampede::ReplicaLosses& losses) {

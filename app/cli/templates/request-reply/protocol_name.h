@@ -97,7 +97,7 @@ struct ProtocolName {
   // its sums. Clients do not crash: each unanswered operation may or may not have been executed,
   // which doubles the number of possible sums. Soon a wrong sum could not be detected.
   static stampede::FaultBudget Budget(const stampede::Cluster<ProtocolName>&) {
-    return {.crashes = 0, .restarts = true, .client_crashes = false};
+    return {.crashes = 0, .client_crashes = false};
   }
 
   // Generates a client's index-th operation for hunts.

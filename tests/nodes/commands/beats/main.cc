@@ -47,7 +47,7 @@ void ExceedLimit() {
 
 // A variable, so that one build runs with and without the guarantee.
 template <>
-Guarantees kGuaranteesOf<Beats> = {};  // NOLINT(readability-identifier-naming)
+StatedGuarantees kGuaranteesOf<Beats> = {};  // NOLINT(readability-identifier-naming)
 
 namespace {
 
@@ -120,7 +120,7 @@ struct Beats : harness::WithWorkload<Beats> {
             .last = self.skew,
             .committed = self.sent};
   }
-  static FaultBudget Budget(const Cluster<Beats>&) { return {}; }
+  static FaultBudget Budget(const Cluster<Beats>&) { return {.crashes = 0, .restarts = false}; }
   static ReplicaSet CanProgress(const Cluster<Beats>&, ReplicaSet members,
                                 const Connectivity& links) {
     return links.whole() ? members : ReplicaSet();
@@ -132,6 +132,6 @@ struct Beats : harness::WithWorkload<Beats> {
 
 int main(int argc, char** argv) {
   if (!stampede::IsSet("BEATS_EDIT", "undeclared"))
-    stampede::kGuaranteesOf<stampede::Beats> = {stampede::Guarantee::kMonotonicTerms};
+    stampede::kGuaranteesOf<stampede::Beats> = {{stampede::Guarantee::kMonotonicTerms}};
   return stampede::Main<stampede::Beats>(argc, argv);
 }

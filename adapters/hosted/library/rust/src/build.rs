@@ -34,19 +34,37 @@ pub struct Extras {
     pub actions: &'static [&'static str],
 }
 
-impl Config {
+/// A [`Config`] with the guarantees that are not checked.
+pub struct WithWaivers<'a>(&'a Config, &'static [&'static str]);
+
+impl WithWaivers<'_> {
     pub fn compile(&self) {
         self.compile_with(Extras::default())
     }
 
     pub fn compile_with(&self, extras: Extras) {
-        if let Err(error) = self.try_compile(&extras) {
+        if let Err(error) = self.0.try_compile(&extras, self.1) {
             eprintln!("stampede: {error}");
             process::exit(1);
         }
     }
+}
 
-    fn try_compile(&self, extras: &Extras) -> Result<(), String> {
+impl Config {
+    /// Turns off the checks of guarantees that the library does not give: see `docs/guarantees.md`.
+    pub fn waives(&self, guarantees: &'static [&'static str]) -> WithWaivers<'_> {
+        WithWaivers(self, guarantees)
+    }
+
+    pub fn compile(&self) {
+        self.waives(&[]).compile()
+    }
+
+    pub fn compile_with(&self, extras: Extras) {
+        self.waives(&[]).compile_with(extras)
+    }
+
+    fn try_compile(&self, extras: &Extras, waives: &[&str]) -> Result<(), String> {
         println!("cargo:rerun-if-changed=build.rs");
         println!("cargo:rerun-if-env-changed=CXX");
         println!("cargo:rerun-if-env-changed=PKG_CONFIG_PATH");
@@ -62,7 +80,8 @@ impl Config {
         let compiler = env::var("CXX").unwrap_or_else(|_| "c++".into());
         let mut compiler = compiler.split_whitespace();
         let program = compiler.next().unwrap_or("c++");
-        for (name, text) in [("markers", MARKERS), ("main", &self.main_source(extras)?)] {
+        let main = self.main_source(extras, waives)?;
+        for (name, text) in [("markers", MARKERS), ("main", &main)] {
             let (source, object) = (
                 out.join(format!("{name}.cc")),
                 out.join(format!("{name}.o")),
@@ -101,7 +120,7 @@ impl Config {
         ))
     }
 
-    fn main_source(&self, extras: &Extras) -> Result<String, String> {
+    fn main_source(&self, extras: &Extras, waives: &[&str]) -> Result<String, String> {
         let macros = [
             ("RUST", String::new()),
             ("NAME", format!("{:?}", variable("CARGO_PKG_NAME")?)),
@@ -113,6 +132,7 @@ impl Config {
             ("PROGRESS", format!("{:?}", self.progress)),
             ("KEEPS_TERM", self.keeps_term.to_string()),
             ("GUARANTEES", format!("{:?}", self.guarantees.join(", "))),
+            ("WAIVES", format!("{:?}", waives.join(", "))),
             ("DEFECTS", format!("{:?}", self.defects.join(", "))),
             ("OPTIONS", format!("{:?}", extras.options.join(", "))),
             ("ACTIONS", format!("{:?}", extras.actions.join(", "))),

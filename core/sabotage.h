@@ -1,7 +1,7 @@
 // The ways in which the saboteur spoils a correct protocol. A hunt with sabotage shows whether the
 // protocol's invariants would notice such a bug.
-#ifndef STAMPEDE_SIM_SABOTAGE_H_
-#define STAMPEDE_SIM_SABOTAGE_H_
+#ifndef STAMPEDE_CORE_SABOTAGE_H_
+#define STAMPEDE_CORE_SABOTAGE_H_
 
 #include <array>
 #include <cstdint>
@@ -42,4 +42,4 @@ constexpr std::string_view Describe(Sabotage sabotage) {
 
 }  // namespace stampede
 
-#endif  // STAMPEDE_SIM_SABOTAGE_H_
+#endif  // STAMPEDE_CORE_SABOTAGE_H_
