@@ -67,8 +67,8 @@ struct Constants : Hosted<Constant, Constants> {
 namespace {
 
 template <class P>
-HuntReport HuntWith(RunChoices choices) {
-  return Hunt<P>({.runs = 200, .choices = std::move(choices)}).value();
+HuntReport HuntWith(const RunChoices& choices) {
+  return Hunt<P>({.runs = 200, .choices = choices}).value();
 }
 
 TEST(ImpliedChecks, AnInvariantOfTheProtocolLeavesLinearizabilityOn) {

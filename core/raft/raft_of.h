@@ -169,11 +169,8 @@ struct RaftOf : Raft {
   static Payload DrawOperation(const Cluster<RaftOf>& cluster, std::uint64_t key,
                                std::uint16_t client, std::uint64_t index) {
     const std::uint64_t draw = stampede::Draw(key, (std::uint64_t{client} << 48) | index);
-    if (Chance(stampede::Draw(draw, 1), cluster.config.group_operations)) {
-      return Raft::DrawOperation(AsRaft(cluster), key, client, index,
-                                 Raft::OperationKind::kMembers);
-    }
-    return Payload(Machine::Draw(draw));
+    const std::optional<Payload> change = DrawChangeOfGroup(cluster, draw);
+    return change.has_value() ? *change : Payload(Machine::Draw(draw));
   }
   // In some runs, now and then: an operation that changes the members or the leader.
   static std::optional<Payload> DrawChangeOfGroup(const Cluster<RaftOf>& cluster,

@@ -150,6 +150,9 @@ struct Percolator : stampede::harness::WorkloadMembers<Percolator, Percolator> {
     STAMPEDE_FIELDS(Config, defect, isolation)
   };
 
+  // A server does not reply to a read that meets a lock. The client asks again.
+  static constexpr stampede::Guarantees kWaives = {stampede::Guarantee::kLoneRequests,
+                                                   stampede::Guarantee::kEveryNodeResponds};
   // Nothing is replicated, so all nodes must come back and reach each other.
   static stampede::FaultBudget Budget(const stampede::Cluster<Percolator>&) {
     return {.crashes = 0, .restarts = true};

@@ -1,6 +1,7 @@
 #include "stampede/replay/internal/caveat_table.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_join.h"
@@ -258,16 +259,22 @@ Caveat MakeCaveat(CaveatKind kind, const std::vector<std::string>& values,
 std::vector<Caveat> CaveatsOfUndeclared(const RunNotes& notes,
                                         const CommandOfSeed& replay_command) {
   std::vector<Caveat> caveats;
-  for (const RunNote& note : notes.Of(CaveatKind::kUndeclaredViolation)) {
-    const std::optional<Guarantee> one = ParseEnum<Guarantee>(note.subject);
-    if (!one.has_value()) continue;  // a directory is untrusted
-    caveats.push_back(MakeCaveat(CaveatKind::kUndeclaredViolation,
-                                 {note.subject, std::string(ClaimOf(*one)), CountedRuns(note.due)},
-                                 LinesToPaste(*one)));
-    if (replay_command) {
-      caveats.back().advice.push_back("See it: " + replay_command(note.run_seed) +
-                                      " --guarantees " + note.subject);
+  const std::span<const RunNote> all = notes.Of(CaveatKind::kUndeclaredViolation);
+  // A program has one line for all its guarantees, so the last of their caveats has it.
+  const Guarantees violated = notes.UndeclaredViolations();
+  const Guarantees of_faults = violated & Guarantees{Guarantee::kSurvivesCrashes};
+  for (const Guarantees group : {violated - of_faults, of_faults}) {
+    for (const Guarantee one : group.List()) {
+      const RunNote& note = *std::ranges::find(all, EnumName(one), &RunNote::subject);
+      caveats.push_back(
+          MakeCaveat(CaveatKind::kUndeclaredViolation,
+                     {note.subject, std::string(ClaimOf(one)), CountedRuns(note.due)}));
+      if (!replay_command) continue;
+      caveats.back().advice = {"See it: " + replay_command(note.run_seed) + " --guarantees " +
+                               note.subject};
     }
+    if (!group.empty())
+      std::ranges::move(LinesToPaste(group), std::back_inserter(caveats.back().advice));
   }
   return caveats;
 }

@@ -1,6 +1,7 @@
 #include "stampede/replay/internal/guarantee_text.h"
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/substitute.h"
 #include "stampede/core/internal/node_language.h"
@@ -8,34 +9,43 @@
 namespace stampede::internal {
 namespace {
 
-// In the lines, $0 is the name of the guarantee and $1 its enumerator.
+// In the lines, $0 is the list of names, $1 the same with quotes, and $2 their enumerators.
 struct GuaranteeSyntax {
   const char* place;
   const char* declares;
   const char* waives;
 };
 
-GuaranteeSyntax SyntaxOf(Guarantee guarantee) {
-  if (guarantee == Guarantee::kSurvivesCrashes)
+GuaranteeSyntax SyntaxOf(Guarantees guarantees) {
+  if (guarantees.Has(Guarantee::kSurvivesCrashes))
     return {R"("faults" in the cluster file)", R"("crashes": 1,)", R"("crashes": 0,)"};
   switch (LanguageOfNodes()) {
     case NodeLanguage::kCpp:
       return {"the protocol or hosted class",
-              "static constexpr stampede::Guarantees kGuarantees = {stampede::Guarantee::$1};",
-              "static constexpr stampede::Guarantees kWaives = {stampede::Guarantee::$1};"};
-    case NodeLanguage::kPython: return {"serve()", R"(guarantees=["$0"],)", R"(waives=["$0"],)"};
+              "static constexpr stampede::Guarantees kGuarantees = {$2};",
+              "static constexpr stampede::Guarantees kWaives = {$2};"};
+    case NodeLanguage::kPython: return {"serve()", "guarantees=[$1],", "waives=[$1],"};
     case NodeLanguage::kGo:
-      return {"the Protocol", R"(Guarantees: []stampede.Guarantee{"$0"},)",
-              R"(Waives: []stampede.Guarantee{"$0"},)"};
+      return {"the Protocol", "Guarantees: []stampede.Guarantee{$1},",
+              "Waives: []stampede.Guarantee{$1},"};
     case NodeLanguage::kCLibrary:
       return {"config.h", R"(#define STAMPEDE_GUARANTEES "$0")", R"(#define STAMPEDE_WAIVES "$0")"};
     case NodeLanguage::kRustLibrary:
-      return {"the Config in build.rs", R"(guarantees: &["$0"],)",
-              R"(.waives(&["$0"]) // before .compile())"};
+      return {"the Config in build.rs", "guarantees: &[$1],",
+              ".waives(&[$1]) // before .compile()"};
     case NodeLanguage::kMaelstrom: return {"the hunt's options", "--guarantees $0", "--waive $0"};
     case NodeLanguage::kOther: break;
   }
-  return {"the cluster file or the hello", R"("guarantees": ["$0"],)", R"("waives": ["$0"],)"};
+  return {"the cluster file or the hello", R"("guarantees": [$1],)", R"("waives": [$1],)"};
+}
+
+std::string EnumeratorOf(const std::string& name) {
+  std::string enumerator = "stampede::Guarantee::k";
+  for (std::string word : std::vector<std::string>(absl::StrSplit(name, '-'))) {
+    word[0] = absl::ascii_toupper(static_cast<unsigned char>(word[0]));
+    enumerator += word;
+  }
+  return enumerator;
 }
 
 }  // namespace
@@ -64,19 +74,22 @@ std::string_view ClaimOf(Guarantee guarantee) {
   return "after healing, all replicas reach the same `committed` and `data`";
 }
 
-std::vector<std::string> LinesToPaste(Guarantee guarantee) {
-  const std::string name(EnumName(guarantee));
-  std::string enumerator = "k";
-  for (std::string word : std::vector<std::string>(absl::StrSplit(name, '-'))) {
-    word[0] = absl::ascii_toupper(static_cast<unsigned char>(word[0]));
-    enumerator += word;
-  }
-  const GuaranteeSyntax syntax = SyntaxOf(guarantee);
-  return {
-      std::string("If it should hold, this is a bug. To fail on it, add to ") + syntax.place + ":",
-      "  " + absl::Substitute(syntax.declares, name, enumerator),
-      "If your system does not promise it, add instead:",
-      "  " + absl::Substitute(syntax.waives, name, enumerator)};
+std::vector<std::string> LinesToPaste(Guarantees guarantees) {
+  std::vector<std::string> names;
+  std::vector<std::string> enumerators;
+  for (const Guarantee one : guarantees.List())
+    enumerators.push_back(EnumeratorOf(names.emplace_back(EnumName(one))));
+  const auto line = [&](const char* pattern) {
+    return "  " + absl::Substitute(pattern, absl::StrJoin(names, ","),
+                                   '"' + absl::StrJoin(names, R"(", ")") + '"',
+                                   absl::StrJoin(enumerators, ", "));
+  };
+  const GuaranteeSyntax syntax = SyntaxOf(guarantees);
+  const char* const it = names.size() == 1 ? "it" : "them";
+  return {absl::Substitute("If your system promises $0, this is a bug. To fail on it, add to $1:",
+                           it, syntax.place),
+          line(syntax.declares), absl::Substitute("If it does not promise $0, add instead:", it),
+          line(syntax.waives)};
 }
 
 }  // namespace stampede::internal

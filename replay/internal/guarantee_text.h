@@ -14,9 +14,10 @@ namespace stampede::internal {
 // What must hold, as a clause.
 std::string_view ClaimOf(Guarantee guarantee);
 
-// The line that declares it and the line that waives it, in the language of this process's nodes,
-// each below a line that says when and where to paste it.
-std::vector<std::string> LinesToPaste(Guarantee guarantee);
+// The line that declares them and the line that waives them, in the language of this process's
+// nodes, each below a line that says when and where to paste it. REQUIRES: kSurvivesCrashes is
+// alone.
+std::vector<std::string> LinesToPaste(Guarantees guarantees);
 
 }  // namespace stampede::internal
 

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <set>
 
+#include "absl/strings/str_join.h"
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/json.h"
@@ -126,7 +127,7 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
 std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
                        const ChosenRuns& chosen, const RerunOptions& options) {
   if (const auto undeclared = internal::CaveatsOfUndeclared(now.notes); !undeclared.empty())
-    return undeclared[0].text + "\n  " + absl::StrJoin(undeclared[0].advice, "\n  ");
+    return undeclared.back().text + "\n  " + absl::StrJoin(undeclared.back().advice, "\n  ");
   const internal::StoredCheck check =
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);

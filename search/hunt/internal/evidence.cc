@@ -325,6 +325,7 @@ class HuntCaveats {
       // about.
       if (NodesAreLibrary() && row != kFaultTable.end() && row->needs == FaultNeeds::kFiles)
         continue;
+      if (std::ranges::count(summary_.conditions().faults_off, note.subject) > 0) continue;
       names.push_back(note.subject);
       const std::string remedy = row == kFaultTable.end() ? "" : RemedyFor(row->kind, outline_);
       if (!remedy.empty()) by_remedy[remedy].push_back(note.subject);

@@ -183,7 +183,8 @@ def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
         role = {"count": 3, "ready": {"port": 7000}}
         server = ["python3", "-Sc", PLAIN_ID_SERVER]
         keys |= {"client": client, "workload": "unique-ids"}
-        return hunt(cluster(tmp_path, server, role, **keys), "--no-shrink", "--repeat-every=0", runs=20)
+        file = cluster(tmp_path, server, role, **keys)
+        return hunt(file, "--no-shrink", "--repeat-every=0", runs=20)
 
     code, said = hunt_with()
     assert code == 4 and '"crashes": 1,' in said and '"crashes": 0,' in said, said

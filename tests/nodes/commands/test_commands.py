@@ -153,6 +153,18 @@ def test_bench_finds_the_defect(python_project):
     assert code == 0 and re.search(r"answers-before-sync.* 2( of |/)2", said), said
 
 
+@pytest.mark.parametrize("language", ["python", "go", "binary"])
+def test_the_first_clean_hunt_of_a_template_has_no_caveat(tmp_path, language):
+    project = new_project(tmp_path, language)
+    node = {"python": f"--node={NODE}", "go": "--node=go run .", "binary": "--cluster=cluster.json"}
+    if language == "binary":
+        file = project / "cluster.json"
+        file.write_text(file.read_text().replace("everysec", "always"))
+    words = ["hunt", node[language], "--runs=100", "--seed=1", "--jobs=1", "--format=json"]
+    code, said = stampede(*words, cwd=project)
+    assert (code, json.loads(said.splitlines()[-1])["hunt"]["not_checked"]) == (0, []), said
+
+
 def test_the_python_project_passes_its_tests(python_project):
     assert "3 passed" in run(sys.executable, "-m", "pytest", "-q", cwd=python_project)
 

@@ -47,7 +47,7 @@ def test_a_guarantee_has_three_states(flaw):
 def test_a_batch_that_is_never_flushed_is_no_pass():
     options = ["--replicas=3", "--faults=drop", "--defect=never-flushes"]
     code, said = hunt(python("assumes.py", "batches"), *options, runs=60)
-    assert code == 4 and "lone-requests" in violated(said), said
+    assert code == 4 and 'waives=["lone-requests", "every-node-responds"],' in said, said
     assert hunt(python("assumes.py", "batches", "lone-requests"), *options, runs=60)[0] == 1
 
 
