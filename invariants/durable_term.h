@@ -105,7 +105,8 @@ class DurableTerm {
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
     using enum Guarantee;
     guarantees_.AddTo(use);
-    if (on_) use.checked = use.checked | Guarantees{kDurableTerm, kMonotonicTerms};
+    if (std::ranges::any_of(named_, [](const Named& one) { return one.latest() != Term(); }))
+      use.checked = use.checked | Guarantees{kDurableTerm, kMonotonicTerms};
     if (!votes_.empty()) use.checked.Add(kStableVotes);
   }
 

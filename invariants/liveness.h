@@ -97,8 +97,9 @@ class Liveness {
   void AddGuaranteeUse(internal::GuaranteeUse& use) const {
     guarantees_.AddTo(use);
     if (!settled_ || halted_ || excuses_ || !checks_reports_) return;
-    use.checked = use.checked | Guarantees{Guarantee::kConvergence, Guarantee::kCommitsConverge,
-                                           Guarantee::kFinishesRecovery};
+    use.checked.Add(Guarantee::kFinishesRecovery);
+    if (compares_states_ || catch_up_.has_commits()) use.checked.Add(Guarantee::kConvergence);
+    if (catch_up_.has_commits()) use.checked.Add(Guarantee::kCommitsConverge);
   }
   // As they are at this point of the run.
   const internal::GuaranteeWatch& guarantees() const { return guarantees_; }

@@ -54,6 +54,7 @@ struct Loners : harness::WithWorkload<Loners> {
 struct Constant {
   static constexpr auto kMessages = Names("Unused");
   explicit Constant(hosted::Env& of_node) : env(of_node) {}
+  ReplicaSummary Summary() const { return {.term = 1, .leading = true}; }
   void OnMessage(const hosted::Message&) {}
   void OnRequest(const hosted::Request& request, const hosted::Operation&) {
     env.Answer(request, 7);
@@ -90,6 +91,13 @@ TEST(ImpliedChecks, AReportTurnsOnItsCheckWithThreeStates) {
   EXPECT_EQ(HuntWith<Loners>(choices).exit_code, 0);
   std::swap(choices.guarantees, choices.waives);
   EXPECT_EQ(HuntWith<Loners>(choices).exit_code, 1);
+}
+
+TEST(ImpliedChecks, ElectionSafetyIsAGuaranteeOfAHostedClassWithItsOwnInvariants) {
+  RunChoices choices = {.replicas = {3}, .disable = {"linearizability"}};
+  EXPECT_EQ(HuntWith<Constants>(choices).exit_code, 4);
+  choices.waives = {Guarantee::kElectionSafety};
+  EXPECT_THAT(HuntWith<Constants>(choices).undeclared, testing::IsEmpty());
 }
 
 TEST(FaultBudgets, AFieldThatIsLeftOutKeepsItsFaultAndAFindingNamesIt) {

@@ -34,6 +34,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
     ChecksOfAnswers::Start(cluster, demand);
     own_.reset();
     guarantees_ = demand.WatchOf<Binaries>();
+    demands_progress_ = demand.progress;
     lost_ = {};
     is_closing_ = false;
     owing_.clear();
@@ -109,16 +110,20 @@ class ChecksWithDrivers : public ChecksOfAnswers {
   }
 
  private:
-  // Only those that the cluster file has not asked for.
+  // Only those that nothing but the default fault model demands to survive.
   void NoteLosses(const Observation<Binaries>& seen, const Startup& run) {
-    if (ThePlan().roles_that_lose_minority.empty()) return;
     const Connectivity& links = *seen.connectivity;
-    lost_ = seen.all_replicas() - links.running();
+    const ReplicaSet crashed = seen.all_replicas() - links.running();
+    lost_ = {};
+    if (!crashed.empty()) guarantees_.NoteChecked(Guarantee::kSurvivesCrashes);
+    if (demands_progress_ || ThePlan().roles_that_lose_minority.empty() ||
+        !ThePlan().AreMinorities(crashed))
+      return;
+    lost_ = crashed;
     for (const NodeId id : links.running()) {
       if (links.InTouchWith(id) != links.running() || run.damaged.Contains(id)) lost_.Add(id);
     }
     is_closing_ = run.closing != Startup::Closing::kNotYet;
-    if (!lost_.empty()) guarantees_.NoteChecked(Guarantee::kSurvivesCrashes);
   }
 
   // A server may need its peers to get ready.
@@ -137,6 +142,7 @@ class ChecksWithDrivers : public ChecksOfAnswers {
 
   std::optional<Violation> own_;
   internal::GuaranteeWatch guarantees_;
+  bool demands_progress_ = false;  // a scenario does, whatever the faults are
   ReplicaSet lost_;
   bool is_closing_ = false;  // the last drivers are due
   std::set<NodeId> owing_;   // they have failures that no step has reported

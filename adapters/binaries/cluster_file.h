@@ -99,6 +99,12 @@ struct ClusterPlan {
   FaultBudget budget;
   // The servers of each role, if the file does not say how many may crash: a minority of each may.
   std::vector<ReplicaSet> roles_that_lose_minority;
+  bool AreMinorities(ReplicaSet lost) const {
+    for (const ReplicaSet role : roles_that_lose_minority) {
+      if (2 * (lost & role).size() < role.size()) lost = lost - role;
+    }
+    return lost.empty();
+  }
   StatedGuarantees guarantees;
   Versions versions;
   FaultChoice faults;

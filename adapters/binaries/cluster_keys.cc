@@ -70,9 +70,7 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
     return Wrong("roles", "there must be 1 to 64 nodes in total");
   if (keys.faults.crashes.value_or(0) >= nodes)
     return Wrong("faults/crashes", "must be less than the number of nodes");
-  if (const std::string why =
-          FindContradiction({Guarantees::Of(keys.guarantees), Guarantees::Of(keys.waives)});
-      !why.empty())
+  if (const std::string why = FindContradiction(GuaranteesOf(keys)); !why.empty())
     return Wrong("guarantees", why);
   if (keys.faults.rots > nodes) return Wrong("faults/rots", "must not exceed the number of nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
@@ -134,6 +132,12 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
 }
 
 }  // namespace
+
+StatedGuarantees GuaranteesOf(const ClusterKeys& keys) {
+  StatedGuarantees stated = {Guarantees::Of(keys.guarantees), Guarantees::Of(keys.waives)};
+  if (keys.faults.crashes == 0) stated.waived.Add(Guarantee::kSurvivesCrashes);
+  return stated;
+}
 
 absl::Status Wrong(const std::string& key, const std::string& why) {
   return absl::InvalidArgumentError("/" + key + ": " + why);

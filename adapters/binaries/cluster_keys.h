@@ -120,6 +120,9 @@ struct ClusterKeys {
 // Expands the short forms in `json`. An error names the key, and says what was expected.
 absl::StatusOr<ClusterKeys> ReadKeys(Json& json);
 
+// `"crashes": 0` waives survives-crashes.
+StatedGuarantees GuaranteesOf(const ClusterKeys& keys);
+
 absl::Status Wrong(const std::string& key, const std::string& why);
 // Names stand in host names, and in the names of files.
 bool IsName(const std::string& name);

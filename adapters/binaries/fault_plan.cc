@@ -76,7 +76,7 @@ void PlanFaults(const ClusterKeys& keys, ClusterPlan& plan) {
   const FaultKeys& faults = keys.faults;
   plan.budget = {faults.crashes.value_or(0), faults.restarts, faults.wipes,
                  /*client_crashes=*/false,   faults.clocks,   faults.rots};
-  plan.guarantees = {Guarantees::Of(keys.guarantees), Guarantees::Of(keys.waives)};
+  plan.guarantees = GuaranteesOf(keys);
   // The checks cannot tell a node that is fenced from one that is lost.
   const bool loses_minority =
       !faults.crashes.has_value() && !plan.guarantees.waived.Has(Guarantee::kSurvivesCrashes) &&

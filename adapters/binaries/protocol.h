@@ -268,11 +268,8 @@ struct Binaries {
     for (const NodeId id : ReplicaSet::First(replicas.size())) {
       if (replicas[id.index()].is_damaged) lost.Add(id);
     }
-    ReplicaSet others = ThePlan().roles_that_lose_minority.empty() ? ReplicaSet() : lost;
-    for (const ReplicaSet role : ThePlan().roles_that_lose_minority) {
-      if (2 * (lost & role).size() < role.size()) others = others - role;
-    }
-    return others.empty() && lost.size() <= Budget(cluster).crashes;
+    return (ThePlan().roles_that_lose_minority.empty() || ThePlan().AreMinorities(lost)) &&
+           lost.size() <= Budget(cluster).crashes;
   }
   static ReplicaSet CanProgress(const Cluster<Binaries>& cluster, ReplicaSet members,
                                 const Connectivity& connectivity) {

@@ -461,12 +461,16 @@ struct InvariantsOfAdapter<P, Own...> {
                                           requires(const Cluster<P>& cluster) {
     HistoryOf<P>::Model(cluster);
   };
+  // Otherwise it is a guarantee, which the reports turn on.
+  static constexpr bool kListsElections =
+      kIsClass && sizeof...(Own) == 0 && !P::kWaives.Has(Guarantee::kElectionSafety);
   template <bool kHas, class Invariant>
   using If = std::conditional_t<kHas, Invariant, void>;
 
-  using Type = InvariantList<If<kIsClass, hosted::SameCommands<P>>, If<kIsClass, ElectionSafety<P>>,
-                             If<P::kKeepsTerm, DurableTerm<P>>, If<P::kSameStates, SameStates<P>>,
-                             If<kIsLinearizable, Linearizability<P>>>;
+  using Type =
+      InvariantList<If<kIsClass, hosted::SameCommands<P>>, If<kListsElections, ElectionSafety<P>>,
+                    If<P::kKeepsTerm, DurableTerm<P>>, If<P::kSameStates, SameStates<P>>,
+                    If<kIsLinearizable, Linearizability<P>>>;
 };
 
 }  // namespace internal

@@ -148,6 +148,7 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(
   auto plan = ReadOptions(command, given, TheOptions());
   if (!plan.ok()) return plan.status();
   ThePlan() = *std::move(plan);
+  kGuaranteesOf<Maelstrom> = ThePlan().guarantees;
   if (const absl::Status status = binaries::PrepareToRunPrograms(); !status.ok()) return status;
 
   std::set<std::string> types(TheOptions().message_types.begin(), TheOptions().message_types.end());

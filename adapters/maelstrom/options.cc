@@ -216,6 +216,16 @@ absl::StatusOr<binaries::ClusterPlan> ReadOptions(const std::string& command,
     return absl::InvalidArgumentError("its first word is neither a file nor a program on the PATH");
   }
   plan->workload = *workload;
+  for (const auto& [option, stated] : {std::pair("--guarantees", &plan->guarantees.declared),
+                                       {"--waive", &plan->guarantees.waived}}) {
+    for (const std::string& name : ListIn(given[option])) {
+      const auto one = ParseEnum<Guarantee>(name);
+      if (!one.has_value()) return Unknown(option, name, EnumNames(Guarantee()));
+      stated->Add(*one);
+    }
+  }
+  if (const std::string why = FindContradiction(plan->guarantees); !why.empty())
+    return absl::InvalidArgumentError(why);
   for (std::size_t i = 0; i < plan->servers.size(); ++i) {
     plan->servers[i].host = absl::StrCat("n", i);
     plan->servers[i].has_pipes = true;

@@ -152,6 +152,9 @@ template <>
 // NOLINTNEXTLINE(readability-identifier-naming)
 inline ProtocolFacts kFactsOf<maelstrom::Maelstrom> = {};
 template <>
+// NOLINTNEXTLINE(readability-identifier-naming)
+inline StatedGuarantees kGuaranteesOf<maelstrom::Maelstrom> = {};
+template <>
 inline std::size_t MessageTypeCount<maelstrom::Maelstrom>() {
   return maelstrom::DeclaredTypes().size();
 }

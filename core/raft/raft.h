@@ -32,7 +32,7 @@ namespace stampede {
 struct Raft {
   static constexpr std::string_view kName = "raft";
   static constexpr std::string_view kTitle = "Raft";
-  static constexpr Guarantees kGuarantees = {Guarantee::kConvergesWhenIdle, Guarantee::kStableVotes,
+  static constexpr Guarantees kGuarantees = {Guarantee::kConvergesWhenIdle,
                                              Guarantee::kTermsSpanEpochs};
   // A replica that has lost its disk never votes again.
   static constexpr Guarantees kWaives = {Guarantee::kFinishesRecovery};

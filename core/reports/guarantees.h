@@ -159,10 +159,6 @@ class GuaranteeWatch {
     declared_.Add(one);
     Update();
   }
-  void WaiveUndeclared() {
-    waived_ = Guarantees::All();
-    Update();
-  }
 
   bool Declares(Guarantee one) const { return declared_.Has(one); }
   bool IsOn(Guarantee one) const { return !off_.Has(one); }

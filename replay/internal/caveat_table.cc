@@ -259,22 +259,20 @@ Caveat MakeCaveat(CaveatKind kind, const std::vector<std::string>& values,
 std::vector<Caveat> CaveatsOfUndeclared(const RunNotes& notes,
                                         const CommandOfSeed& replay_command) {
   std::vector<Caveat> caveats;
-  const std::span<const RunNote> all = notes.Of(CaveatKind::kUndeclaredViolation);
-  // A program has one line for all its guarantees, so the last of their caveats has it.
-  const Guarantees violated = notes.UndeclaredViolations();
-  const Guarantees of_faults = violated & Guarantees{Guarantee::kSurvivesCrashes};
-  for (const Guarantees group : {violated - of_faults, of_faults}) {
-    for (const Guarantee one : group.List()) {
-      const RunNote& note = *std::ranges::find(all, EnumName(one), &RunNote::subject);
-      caveats.push_back(
-          MakeCaveat(CaveatKind::kUndeclaredViolation,
-                     {note.subject, std::string(ClaimOf(one)), CountedRuns(note.due)}));
-      if (!replay_command) continue;
-      caveats.back().advice = {"See it: " + replay_command(note.run_seed) + " --guarantees " +
-                               note.subject};
-    }
-    if (!group.empty())
-      std::ranges::move(LinesToPaste(group), std::back_inserter(caveats.back().advice));
+  for (const RunNote& note : notes.Of(CaveatKind::kUndeclaredViolation)) {
+    const std::optional<Guarantee> one = ParseEnum<Guarantee>(note.subject);
+    if (!one.has_value()) continue;  // a directory is untrusted
+    caveats.push_back(
+        MakeCaveat(CaveatKind::kUndeclaredViolation,
+                   {note.subject, std::string(ClaimOf(*one)), CountedRuns(note.due)}));
+    if (!replay_command) continue;
+    caveats.back().advice = {"See it: " + replay_command(note.run_seed) + " --guarantees " +
+                             note.subject};
+  }
+  // A program has one line for all its guarantees.
+  if (!caveats.empty()) {
+    std::ranges::move(LinesToPaste(notes.UndeclaredViolations()),
+                      std::back_inserter(caveats.back().advice));
   }
   return caveats;
 }
@@ -308,8 +306,7 @@ bool ExplainsUndecided(const RunNotes& notes) {
 
 bool IsRemark(const Caveat& caveat) {
   using enum CaveatKind;
-  constexpr CaveatKind kRemarks[] = {kChecksOff, kUncheckedGuarantee, kNoVotes, kNonVoters,
-                                     kLiesEnd};
+  constexpr CaveatKind kRemarks[] = {kChecksOff, kNoVotes, kLiesEnd};
   // What adapters say has no brief form if it is true of every hunt.
   return caveat.code == kNothingFound && (std::ranges::count(kRemarks, caveat.kind) > 0 ||
                                           (caveat.kind == kEnvironment && caveat.brief.empty()));

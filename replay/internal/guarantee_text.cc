@@ -16,9 +16,7 @@ struct GuaranteeSyntax {
   const char* waives;
 };
 
-GuaranteeSyntax SyntaxOf(Guarantees guarantees) {
-  if (guarantees.Has(Guarantee::kSurvivesCrashes))
-    return {R"("faults" in the cluster file)", R"("crashes": 1,)", R"("crashes": 0,)"};
+GuaranteeSyntax SyntaxOfNodes() {
   switch (LanguageOfNodes()) {
     case NodeLanguage::kCpp:
       return {"the protocol or hosted class",
@@ -33,7 +31,7 @@ GuaranteeSyntax SyntaxOf(Guarantees guarantees) {
     case NodeLanguage::kRustLibrary:
       return {"the Config in build.rs", "guarantees: &[$1],",
               ".waives(&[$1]) // before .compile()"};
-    case NodeLanguage::kMaelstrom: return {"the hunt's options", "--guarantees $0", "--waive $0"};
+    case NodeLanguage::kMaelstrom: return {"the command", "--guarantees $0", "--waive $0"};
     case NodeLanguage::kOther: break;
   }
   return {"the cluster file or the hello", R"("guarantees": [$1],)", R"("waives": [$1],)"};
@@ -84,9 +82,10 @@ std::vector<std::string> LinesToPaste(Guarantees guarantees) {
                                    '"' + absl::StrJoin(names, R"(", ")") + '"',
                                    absl::StrJoin(enumerators, ", "));
   };
-  const GuaranteeSyntax syntax = SyntaxOf(guarantees);
+  const GuaranteeSyntax syntax = SyntaxOfNodes();
   const char* const it = names.size() == 1 ? "it" : "them";
-  return {absl::Substitute("If your system promises $0, this is a bug. To fail on it, add to $1:",
+  return {absl::Substitute("If your system promises $0, this is a bug. To fail on it, add to $1, "
+                           "or to the list there:",
                            it, syntax.place),
           line(syntax.declares), absl::Substitute("If it does not promise $0, add instead:", it),
           line(syntax.waives)};

@@ -15,8 +15,7 @@ namespace stampede::internal {
 std::string_view ClaimOf(Guarantee guarantee);
 
 // The line that declares them and the line that waives them, in the language of this process's
-// nodes, each below a line that says when and where to paste it. REQUIRES: kSurvivesCrashes is
-// alone.
+// nodes, each below a line that says when and where to paste it.
 std::vector<std::string> LinesToPaste(Guarantees guarantees);
 
 }  // namespace stampede::internal

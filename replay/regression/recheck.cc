@@ -288,10 +288,14 @@ class Rechecker {
       ++(run.ok() && run->is_excused ? excused_ : undecided_);
       return false;
     }
-    // Another violation is another bug, which must not keep this test red.
+    // Another violation is another bug, which must not keep this test red. But declaring a
+    // guarantee must not turn an undecided test green.
     const std::string kind = NameOfKind(*run->result.run.violation);
-    if (expects_violation() ? !Disagreement(scenario_.expect, run->result).empty()
-                            : !wanted_.empty() && kind != wanted_) {
+    const Guarantees broken =
+        Guarantees::Of(run->result.run.guarantees.value_or(std::vector<Guarantee>()));
+    const bool is_other =
+        !wanted_.empty() && kind != wanted_ && (broken & protocol_.guarantees().declared).empty();
+    if (expects_violation() ? !Disagreement(scenario_.expect, run->result).empty() : is_other) {
       rechecked_.others.emplace(kind, name);
       return false;
     }

@@ -64,6 +64,11 @@ std::string WhyCheckIsOff(const ProtocolDriver& protocol, const StoredCheck& che
     return "It needs the guarantee " + std::string(EnumName(denied.List()[0])) +
            ", but the program now declares the opposite. If that is right, remove the file.";
   }
+  // A file can turn a check on, but it cannot widen the fault model.
+  if ((check.guarantees & protocol.guarantees().waived).Has(Guarantee::kSurvivesCrashes)) {
+    return "It needs the guarantee survives-crashes, but the cluster file allows no crash. If that "
+           "is right, remove the file.";
+  }
   const std::string_view option = LimitBehind(check.invariant);
   if (option.empty() || !check.limits.has_value()) return "";
   StoredLimits exceeded = *check.limits;

@@ -280,7 +280,8 @@ class PostRecoveryCheck::Sitting {
         return Silence(world, *silent, kResponds,
                        " has not responded to several requests in a row");
       }
-      if (!guarantees_.IsOn(kResponds)) awaited->reset();
+      const bool judges_lone = lone_.has_value() && guarantees_.IsOn(Guarantee::kLoneRequests);
+      if (!guarantees_.IsOn(kResponds) && !judges_lone) awaited->reset();
       if (roll_call_.repeats()) {
         at = at + Duration(patience().microseconds() / 2);
         Postpone(checks, at);

@@ -71,7 +71,7 @@ endif()
 
 # The stand-ins call rand() and iterate over a HashMap. A run must not depend on those before it, or on its process.
 # It also prints no caveat.
-expect(0 "Hunting [^\n]*\nFaults that are off: [^\n]*\n1,000 runs, .*\nNothing found\\." hunt --runs 1000 --seed 1 --repeat-every 1)
+expect(0 "(Hunting|[0-9,]+ runs, 0 findings)[^\n]*\nFaults that are off: [^\n]*\n1,000 runs, .*\nNothing found\\." hunt --runs 1000 --seed 1 --repeat-every 1)
 if(LANGUAGE STREQUAL c)  # Rust does not promise the order of a HashMap across its versions
   # The golden fingerprint. A commit that changes it says why.
   expect(0 [["fingerprint":"13920115650003476236"]] hunt --runs 200 --seed 1 --format json)

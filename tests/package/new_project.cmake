@@ -25,7 +25,7 @@ cmake_path(REMOVE_EXTENSION DEFECT)
 # One run in 500 times a failover, and a hunt in which none did says so.
 run(${program} hunt --runs 3000 --seed 1)
 # Between the first line and the counts there is no caveat.
-if(NOT output MATCHES "Hunting [^\n]*\nFaults that are off: [^\n]*\n[0-9,]+ runs, .*\nNothing found\\.")
+if(NOT output MATCHES "(Hunting|[0-9,]+ runs, 0 findings)[^\n]*\nFaults that are off: [^\n]*\n[0-9,]+ runs, .*\nNothing found\\.")
   message(FATAL_ERROR "a hunt of a new project: ${output}")
 endif()
 execute_process(COMMAND ${program} hunt --runs 300 --seed 1 --defect ${DEFECT}

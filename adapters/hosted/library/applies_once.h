@@ -22,6 +22,7 @@ class AppliesOnce {
       "applies-once", "a command that was proposed once is applied at one log index"};
   static constexpr Scope kScope = Scope::kState;
   static constexpr bool kIsShipped = true;
+  static constexpr bool kAsks = !P::kWaives.Has(Guarantee::kAppliesOnce);
 
   void SetDemand(const LivenessDemand& demand) { guarantees_ = demand.WatchOf<P>(); }
   void Start(const Cluster<P>&) { indexes_.clear(); }

@@ -219,7 +219,8 @@ template <>
 struct stampede::InvariantsOf<stampede::hosted::internal::LibraryCluster> {
   using P = hosted::internal::LibraryCluster;
   using Terms = DurableTerm<P, P::kKeepsTerm>;
-  using Type = InvariantSet<P, hosted::SameCommands<P>, ElectionSafety<P>, Terms, SameStates<P>,
+  using Elections = ElectionSafety<P, !P::kWaives.Has(Guarantee::kElectionSafety)>;
+  using Type = InvariantSet<P, hosted::SameCommands<P>, Elections, Terms, SameStates<P>,
                             hosted::internal::AppliesOnce<P>>;
 };
 

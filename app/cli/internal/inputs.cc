@@ -21,8 +21,10 @@ absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
   if (!made.ok()) return made.status();
   if (!made->outcome.violation.has_value()) {
     LogInfo("run seed " + run.name +
-            " does not fail with this build, so this is its whole run. An edit can move a seed off "
-            "its bug");
+            (made->outcome.undeclared().empty()
+                 ? " does not fail with this build, so this is its whole run. An edit can move a "
+                   "seed off its bug"
+                 : " violates only a guarantee that is not declared, so this is its whole run"));
     return run;
   }
   const FindingReporter reporter(

@@ -86,6 +86,10 @@ MaelstromOptions MaelstromOptions::TakeFrom(std::vector<std::string>& words) {
     if (HasOption(words, name)) taken.values[name] = TakeNodeOption(words, name);
   }
   if (taken.command.empty()) return taken;
+  // The program has no file in which to say this, so every command takes it.
+  for (const char* const name : {"--guarantees", "--waive"}) {
+    if (HasOption(words, name)) taken.values[name] = TakeNodeOption(words, name);
+  }
   if (const std::string name(kNodeList.name);
       HasOption(words, name)) {  // as in Maelstrom, --node-count overrides it
     const std::string names = TakeNodeOption(words, name);

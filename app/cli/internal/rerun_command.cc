@@ -109,6 +109,19 @@ NotReported AddFailuresOfRows(HuntSummary& summary) {
   return added;
 }
 
+// Adds one run for each undeclared guarantee that the hunt saw violated. It has no violation.
+void AddUndeclared(HuntSummary& summary) {
+  for (const internal::RunNote& note :
+       summary.state.counts.notes.Of(internal::CaveatKind::kUndeclaredViolation)) {
+    if (std::ranges::count(summary.findings, note.run_seed, &RecordedFinding::run_seed) > 0)
+      continue;
+    RecordedFinding& run = summary.findings.emplace_back();
+    run.run_seed = note.run_seed;
+    run.outcome.emplace();
+    run.limits = summary.hunt.limits;
+  }
+}
+
 // Whether the runs start as those of the hunt did. The id of its build has a digest of that start.
 bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const RerunOptions& options,
                   const CommandContext& context) {
@@ -128,6 +141,7 @@ std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
                        const ChosenRuns& chosen, const RerunOptions& options) {
   if (const auto undeclared = internal::CaveatsOfUndeclared(now.notes); !undeclared.empty())
     return undeclared.back().text + "\n  " + absl::StrJoin(undeclared.back().advice, "\n  ");
+  if (!finding.outcome->violation.has_value()) return "";
   const internal::StoredCheck check =
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);
@@ -256,6 +270,7 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   auto merged = ReadHunts(options.folders, context.protocols, context.program);
   if (!merged.ok()) return RefuseInput(merged.status());
   const NotReported of_rows = AddFailuresOfRows(*merged);
+  AddUndeclared(*merged);
   const auto chosen =
       OpenRunsOfHunt(merged->hunt, options.defect, context, GuaranteesOf(merged->findings));
   if (!chosen.ok()) return RefuseInput(chosen.status(), "the options of the hunt");

@@ -33,8 +33,13 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   if (scenario.finding.has_value()) scenario.finding->stuck_after.reset();
   const auto first = RunInFull(scenario);
   if (!first.ok()) return first.status();
-  if (!first->run.violation.has_value())
-    return absl::InvalidArgumentError("it violates no invariant: there is nothing to shrink");
+  if (!first->run.violation.has_value()) {
+    const std::vector<Guarantee> undeclared = first->run.undeclared().List();
+    return absl::InvalidArgumentError(
+        undeclared.empty() ? "it violates no invariant: there is nothing to shrink"
+                           : "it violates only a guarantee that is not declared. Declare it: " +
+                                 std::string(EnumName(undeclared[0])));
+  }
   original_run_ = first->run;
   if (IsFatal(violation().invariant) || violation().invariant == kStormName) budget_.NoteDearRuns();
   // Of the variants of a run that hangs, many hang, too.

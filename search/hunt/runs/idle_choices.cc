@@ -187,7 +187,7 @@ class IdleFinder {
     const std::vector<InvariantInfo> invariants = protocol_.invariants();
     for (const std::string& name : choices_.disable) {
       const bool is_claim = name.find(' ') != std::string::npos;
-      if (is_claim || IsOfExam(name) ||
+      if (is_claim || IsOfExam(name) || ParseEnum<Guarantee>(name).has_value() ||
           std::ranges::find(invariants, name, &InvariantInfo::name) != invariants.end())
         continue;
       Note("--disable " + name, "that invariant does not apply to " + name_);
@@ -228,11 +228,10 @@ std::vector<SwarmShape> SampleShapes(const SeededRuns& runs) {
   return shapes;
 }
 
-std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs) {
+std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs, const FaultChoice& chosen) {
   using enum FaultKind;
   const ProtocolDriver& protocol = runs.protocol();
   const std::vector<SwarmShape> shapes = SampleShapes(runs);
-  const FaultChoice chosen = runs.SpecOf(0).settings.faults;
   const auto in_some_budget = [&shapes](const auto& test) {
     return std::ranges::any_of(shapes, test, &SwarmShape::budget);
   };

@@ -24,8 +24,8 @@ IdleChoices FindIdleChoices(const RunChoices& choices, const SeededRuns& runs,
 std::vector<SwarmShape> SampleShapes(const SeededRuns& runs);
 
 // The faults that could reach the protocol, but that its declarations leave off. Those that the
-// options of the hunt turn off are not among them.
-std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs);
+// hunt's own choice turns off are not among them.
+std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs, const FaultChoice& chosen);
 
 // Why no run of these shapes can have this kind of fault; "" if some can.
 std::string WhyImpossible(FaultKind kind, std::span<const SwarmShape> shapes,

@@ -178,19 +178,38 @@ def test_a_fault_lasts_only_where_a_node_may_be_lost(tmp_path, kind):
 
 
 def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
-    def hunt_with(**keys):
+    def file_with(**keys):
         client = {"command": ["bash", "-c", CLIENT_OF_NODE_0]}
         role = {"count": 3, "ready": {"port": 7000}}
         server = ["python3", "-Sc", PLAIN_ID_SERVER]
         keys |= {"client": client, "workload": "unique-ids"}
-        file = cluster(tmp_path, server, role, **keys)
-        return hunt(file, "--no-shrink", "--repeat-every=0", runs=20)
+        return cluster(tmp_path, server, role, **keys)
+
+    def hunt_with(**keys):
+        return hunt(file_with(**keys), "--no-shrink", "--repeat-every=0", runs=20)
 
     code, said = hunt_with()
-    assert code == 4 and '"crashes": 1,' in said and '"crashes": 0,' in said, said
-    assert hunt_with(faults={"crashes": 1})[0] == 1
-    code, said = hunt_with(faults={"crashes": 0})
-    assert code == 0 and "Faults that are off: permanent crashes" in said, said
+    assert code == 4 and '"guarantees": ["survives-crashes"],' in said, said
+    assert hunt_with(guarantees=["survives-crashes"])[0] == 1
+    code, said = hunt_with(waives=["survives-crashes"], faults={"off": ["pause"]})
+    assert code == 0 and re.search("Faults that are off: .*permanent crashes", said), said
+    assert re.search("Faults that are off: .*pause", said), said
+
+    # What a scenario demands does not depend on the default.
+    option = file_with()
+    steps = [{"run": "1s"}, {"crash": "r0", "for": "ever"}, {"invoke": {"type": "generate"}}]
+    scenario = {"version": 3, "protocol": "t", "cluster": {"replicas": 3, "clients": 1}}
+    scenario |= {"steps": steps, "expect": {"no_progress_within": "5s"}}
+    (tmp_path / "stuck.json").write_text(json.dumps(scenario))
+    code, said = stampede("run", option, tmp_path / "stuck.json")
+    assert code == 0, said
+
+    scenario |= {"guarantees": ["survives-crashes"], "expect": "pass"}
+    scenario |= {"finding": {"violates": "progress"}}
+    (tmp_path / "saved.json").write_text(json.dumps(scenario))
+    option = file_with(faults={"crashes": 0})
+    code, said = stampede("run", option, tmp_path / "saved.json", "--search=none")
+    assert code == 4 and "allows no crash" in said, said
 
 
 @pytest.mark.parametrize(("program", "is_off"), [("/bin/sleep", True), ("/bin/tail", False)])

@@ -62,6 +62,11 @@ def test_the_post_recovery_check_asks_every_node():
     assert tally("deaf")["findings"] >= 10
 
 
+def test_a_declared_guarantee_without_its_report_is_named():
+    code, said = hunt(python("assumes.py", "batches", "monotonic-terms"), "--replicas=3", runs=20)
+    assert code == 0 and re.search("never checked.*: monotonic-terms", said), said
+
+
 def test_an_undeclared_violation_hides_no_bug_and_is_not_the_expected_finding():
     code, said = hunt(node("two-leaders", "loses-writes"), "--replicas=3", runs=30)
     assert code == 1 and "VIOLATION linearizability" in said, said
@@ -74,6 +79,11 @@ def test_the_example_is_shrunk_and_its_file_follows_the_line_of_the_program(tmp_
     story = tmp_path / "undeclared/election-safety/story.json"
     assert code == 4 and len(json.loads(story.read_text())["steps"]) <= 2, said
 
+    def rerun(*words):
+        return stampede("rerun", tmp_path, "--no-shrink", node=node(*words))[0]
+
+    assert [rerun("two-leaders"), rerun("two-leaders", "+election-safety"), rerun()] == [4, 1, 0]
+
     def run(keys, *words):
         scenario = {"version": 3, "protocol": "t", "steps": [{"run": "1s"}], "expect": "pass"}
         (tmp_path / "s.json").write_text(json.dumps(scenario | keys))
@@ -85,6 +95,16 @@ def test_the_example_is_shrunk_and_its_file_follows_the_line_of_the_program(tmp_
     assert run({"guarantees": ["election-safety"]}, "-election-safety") == 1
     # Alone, this key waives what nobody declares.
     assert [run({"guarantees": []}), run({"guarantees": []}, "+election-safety")] == [0, 1]
+
+
+def test_declaring_a_guarantee_does_not_turn_a_saved_test_green(tmp_path):
+    scenario = {"version": 3, "protocol": "t", "flexible": True}
+    scenario |= {"steps": [{"crash": "r2", "for": "10ms"}, {"run": "20ms"}]}
+    scenario |= {"finding": {"violates": "linearizability"}, "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario))
+    for words, expected in [([], 4), (["+durable-term"], 1)]:
+        code, said = stampede("run", tmp_path / "s.json", node=node("forgets-term", *words))
+        assert code == expected and "--search" in said and "durable-term" in said, said
 
 
 @pytest.mark.parametrize("fault", ["pause", "crash"])

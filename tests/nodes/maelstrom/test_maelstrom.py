@@ -117,6 +117,21 @@ def test_a_store_may_have_a_node_that_serves_nobody() -> None:
     assert code == 0 and "answers-of-r1 had nothing to check" in said, said
 
 
+def test_a_waiver_settles_scenarios_too(tmp_path):
+    program = node("lin-kv", "one-server")
+    scenario = {"version": 3, "protocol": "maelstrom-lin-kv", "exam": True}
+    scenario |= {"cluster": {"replicas": 2, "clients": 1}, "expect": "pass"}
+    scenario |= {"steps": [{"run": "1s"}, {"settle": True}]}
+    file = tmp_path / "s.json"
+    file.write_text(json.dumps(scenario))
+    for options, expected in [([], 4), (["--waive"], 0), (["--guarantees"], 1)]:
+        line = [f"{option}=every-node-responds" for option in options]
+        code, said = stampede("run", *program, *line, file)
+        assert code == expected, said
+    code, said = stampede("run", *program, "--waive=every-node-respond", file)
+    assert code == 2 and "every-node-responds" in said, said
+
+
 def test_total_availability_demands_every_answer() -> None:
     total = "--set", "availability=total"
     assert violated(node("unique-ids", "gets-stuck"), *total) == "availability"

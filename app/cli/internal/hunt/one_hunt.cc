@@ -510,7 +510,8 @@ class OneHunt {
   HuntPlan plan_;
   const absl::StatusOr<std::vector<std::string>> second_;  // SecondCommand(), or why it failed
   const std::vector<internal::Caveat> standing_caveats_;
-  const std::vector<std::string> faults_off_ = internal::FaultsThatAreOff(*chosen_.runs);
+  const std::vector<std::string> faults_off_ =
+      internal::FaultsThatAreOff(*chosen_.runs, chosen_.choices.profile.faults);
   std::string line_typed_;  // the arguments after the program's name
   std::unique_ptr<HuntFolder> folder_;
   ProgressLine line_;
