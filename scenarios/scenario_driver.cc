@@ -282,10 +282,15 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
         NodeId::Client(first->first.first).ToString() + " got no response before the run ended";
   }
   if (went_well && ChecksEnding(*scenario_)) RemarkOnAbandonedOperations(run);
+  // A cluster that does not recover from a loss halts at once (AnyChecks::HaltsInstead()).
+  if (outcome.halted() && next_in_order_ < in_order_.size() &&
+      std::holds_alternative<scenario::Settle>(ActionOf(in_order_[next_in_order_])))
+    done_[in_order_[next_in_order_]] = true;
   ListSteps(went_well, run);
   if (!scenario_->manual_delivery)
     result_.applied = done_.size() - result_.idle.size() - result_.not_reached.size();
-  if (went_well && !tolerant_ && result_.stuck.empty() && outcome.ending != Ending::kInterrupted)
+  if (went_well && !tolerant_ && result_.stuck.empty() && outcome.ending != Ending::kInterrupted &&
+      !outcome.undeclared().Has(Guarantee::kSurvivesCrashes))
     RequireChecks();
   if (effects_.is_on() && result_.stuck.empty()) ListIneffectiveSteps(went_well, run);
   for (const auto& [step, field] : conditions_.absent()) {

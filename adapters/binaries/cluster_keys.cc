@@ -72,6 +72,8 @@ absl::Status CheckKeys(const ClusterKeys& keys) {
     return Wrong("faults/crashes", "must be less than the number of nodes");
   if (const std::string why = FindContradiction(GuaranteesOf(keys)); !why.empty())
     return Wrong("guarantees", why);
+  if (keys.faults.crashes > 0 && GuaranteesOf(keys).waived.Has(Guarantee::kSurvivesCrashes))
+    return Wrong("faults/crashes", "must be 0 if survives-crashes is waived");
   if (keys.faults.rots > nodes) return Wrong("faults/rots", "must not exceed the number of nodes");
   if (keys.hazards.descriptors < 8 || keys.hazards.descriptors > 1 << 20)
     return Wrong("hazards/descriptors", "must be from 8 to 1048576");

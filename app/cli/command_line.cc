@@ -116,8 +116,12 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
       load_maelstrom != nullptr && at < others.size() && others[at] == "test")
     SpellTestAsHunt(others, at, DescribeProgram({Program(argv[0]), protocols}));
   std::vector<std::string> to_parse = others;
-  const MaelstromOptions of_maelstrom =
+  MaelstromOptions of_maelstrom =
       load_maelstrom == nullptr ? MaelstromOptions() : MaelstromOptions::TakeFrom(others);
+  // A hunt has them among its own options, which it stores and compares.
+  if (const std::size_t at = PlaceOfCommand(others);
+      !of_maelstrom.command.empty() && at < others.size() && others[at] != "hunt")
+    of_maelstrom.TakeGuarantees(others);
   std::vector<WayIn> ways;
   if (!of_maelstrom.command.empty()) {
     ways.push_back({of_maelstrom.option, of_maelstrom.command, [&](const std::string& command) {

@@ -323,6 +323,9 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
                              Guarantees::Of(choices.waives)});
       !why.empty())
     return absl::InvalidArgumentError(why);
+  if ((Guarantees::Of(choices.guarantees) & guarantees().waived).Has(Guarantee::kSurvivesCrashes))
+    return absl::InvalidArgumentError(
+        "survives-crashes cannot be checked: the cluster file allows no crash");
   if (choices.sabotage != Sabotage::kNone && !has_clients()) {
     return absl::InvalidArgumentError(std::string(name()) +
                                       " has no clients: there are no responses to corrupt");

@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/internal/number_text.h"
@@ -86,10 +87,6 @@ MaelstromOptions MaelstromOptions::TakeFrom(std::vector<std::string>& words) {
     if (HasOption(words, name)) taken.values[name] = TakeNodeOption(words, name);
   }
   if (taken.command.empty()) return taken;
-  // The program has no file in which to say this, so every command takes it.
-  for (const char* const name : {"--guarantees", "--waive"}) {
-    if (HasOption(words, name)) taken.values[name] = TakeNodeOption(words, name);
-  }
   if (const std::string name(kNodeList.name);
       HasOption(words, name)) {  // as in Maelstrom, --node-count overrides it
     const std::string names = TakeNodeOption(words, name);
@@ -111,6 +108,13 @@ MaelstromOptions MaelstromOptions::TakeFrom(std::vector<std::string>& words) {
     TakeNodeOption(words, name);
   }
   return taken;
+}
+
+void MaelstromOptions::TakeGuarantees(std::vector<std::string>& words) {
+  for (const char* const name : {"--guarantees", "--waive"}) {
+    const std::vector<std::string> lists = TakeRepeatedOption(words, name);
+    if (!lists.empty()) values[name] = absl::StrJoin(lists, ",");
+  }
 }
 
 void MaelstromOptions::GiveBack(std::vector<std::string>& words) const {

@@ -15,6 +15,8 @@ namespace stampede {
 struct MaelstromOptions {
   // Takes them out of `words`. --rate and --latency are Maelstrom's if they have no unit.
   static MaelstromOptions TakeFrom(std::vector<std::string>& words);
+  // Takes --guarantees and --waive as the program's own, since it has no file that could say so.
+  void TakeGuarantees(std::vector<std::string>& words);
 
   // Puts back what the parser knows, with --concurrency as a number.
   void GiveBack(std::vector<std::string>& words) const;

@@ -156,9 +156,10 @@ std::string ShellWord(std::string_view text) {
   return "'" + Replaced(text, {{"'", "'\\''"}}) + "'";
 }
 
-std::string TakeNodeOption(std::vector<std::string>& words, const std::string& option) {
+std::vector<std::string> TakeRepeatedOption(std::vector<std::string>& words,
+                                            const std::string& option) {
   const std::string joined = option + "=";
-  std::string command;
+  std::vector<std::string> values;
   for (auto word = words.begin(); word != words.end() && *word != "--";) {
     const bool is_joined = word->starts_with(joined);
     if (!is_joined && *word != option) {
@@ -166,10 +167,15 @@ std::string TakeNodeOption(std::vector<std::string>& words, const std::string& o
       continue;
     }
     const bool has_next = !is_joined && word + 1 != words.end();
-    command = is_joined ? word->substr(joined.size()) : has_next ? word[1] : "";
+    values.push_back(is_joined ? word->substr(joined.size()) : has_next ? word[1] : "");
     word = words.erase(word, word + (has_next ? 2 : 1));
   }
-  return command;
+  return values;
+}
+
+std::string TakeNodeOption(std::vector<std::string>& words, const std::string& option) {
+  const std::vector<std::string> values = TakeRepeatedOption(words, option);
+  return values.empty() ? "" : values.back();
 }
 
 std::vector<std::string> SplitShellWords(std::string_view line) {

@@ -57,7 +57,10 @@ std::string ShellWord(std::string_view text);
 std::vector<std::string> SplitShellWords(std::string_view line);
 // Quotes each of those words again, so that the shell interprets no special character in it.
 std::string ShellWords(std::string_view line);
-// Removes each `OPTION VALUE` from `words`. Returns the last value, or "" if there is none.
+// Removes each `OPTION VALUE` from `words`, and returns the values.
+std::vector<std::string> TakeRepeatedOption(std::vector<std::string>& words,
+                                            const std::string& option);
+// The same, but returns the last value, or "" if there is none.
 std::string TakeNodeOption(std::vector<std::string>& words, const std::string& option = "--node");
 
 // The program's name, for the command lines that are suggested to the user.

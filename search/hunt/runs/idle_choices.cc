@@ -239,9 +239,11 @@ std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs, const FaultCho
   for (const FaultRow& row : kFaultTable) {
     const FaultKind kind = row.kind;
     // These follow from others, or from the kind of network and the size of the cluster.
-    const bool follows = IsLasting(kind) || IsCut(kind) || kind == kTargetedCrash ||
-                         kind == kDuplicate || kind == kReorder || kind == kSlowLink ||
-                         kind == kLie || kind == kTwin || kind == kUpgrade;
+    const bool is_of_network =
+        IsCut(kind) || kind == kDuplicate || kind == kReorder || kind == kSlowLink;
+    const bool follows = IsLasting(kind) || kind == kTargetedCrash || kind == kLie ||
+                         kind == kTwin || kind == kUpgrade ||
+                         (is_of_network && shapes[0].faults.Allows(kind));
     const bool applies =
         WhatIsLacking(row.needs, protocol).empty() && !(NodesAreLibrary() && IsOfFiles(kind)) &&
         (protocol.has_disks() || (kind != kSlowDisk && kind != kFullDisk)) &&

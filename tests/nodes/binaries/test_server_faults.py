@@ -191,9 +191,9 @@ def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
     code, said = hunt_with()
     assert code == 4 and '"guarantees": ["survives-crashes"],' in said, said
     assert hunt_with(guarantees=["survives-crashes"])[0] == 1
-    code, said = hunt_with(waives=["survives-crashes"], faults={"off": ["pause"]})
+    code, said = hunt_with(waives=["survives-crashes"], faults={"off": ["partition"]})
     assert code == 0 and re.search("Faults that are off: .*permanent crashes", said), said
-    assert re.search("Faults that are off: .*pause", said), said
+    assert re.search("Faults that are off: .*partition", said), said
 
     # What a scenario demands does not depend on the default.
     option = file_with()
@@ -204,12 +204,20 @@ def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
     code, said = stampede("run", option, tmp_path / "stuck.json")
     assert code == 0, said
 
-    scenario |= {"guarantees": ["survives-crashes"], "expect": "pass"}
+    scenario |= {"steps": [*steps, {"settle": True}], "expect": "pass"}
+    for keys, expected in [({}, 4), ({"waives": ["survives-crashes"]}, 0)]:
+        (tmp_path / "settles.json").write_text(json.dumps(scenario | keys))
+        code, said = stampede("run", option, tmp_path / "settles.json")
+        assert code == expected, said
+
+    scenario |= {"guarantees": ["survives-crashes"]}
     scenario |= {"finding": {"violates": "progress"}}
     (tmp_path / "saved.json").write_text(json.dumps(scenario))
     option = file_with(faults={"crashes": 0})
     code, said = stampede("run", option, tmp_path / "saved.json", "--search=none")
     assert code == 4 and "allows no crash" in said, said
+    assert hunt(option, "--guarantees=survives-crashes")[0] == 2
+    assert hunt_with(waives=["survives-crashes"], faults={"crashes": 1})[0] == 2
 
 
 @pytest.mark.parametrize(("program", "is_off"), [("/bin/sleep", True), ("/bin/tail", False)])

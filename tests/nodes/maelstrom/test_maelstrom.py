@@ -126,10 +126,15 @@ def test_a_waiver_settles_scenarios_too(tmp_path):
     file.write_text(json.dumps(scenario))
     for options, expected in [([], 4), (["--waive"], 0), (["--guarantees"], 1)]:
         line = [f"{option}=every-node-responds" for option in options]
+        line += [f"{option}=all-serve-reads" for option in options]
         code, said = stampede("run", *program, *line, file)
         assert code == expected, said
     code, said = stampede("run", *program, "--waive=every-node-respond", file)
     assert code == 2 and "every-node-responds" in said, said
+
+    out = "--out", tmp_path / "hunt"
+    assert hunt(program, *out, "--waive=every-node-responds", runs=1)[0] == 0
+    assert hunt(program, *out, "--guarantees=every-node-responds", "--resume", runs=1)[0] == 2
 
 
 def test_total_availability_demands_every_answer() -> None:
