@@ -92,6 +92,17 @@ Caveat AnswersUnchecked(const ProtocolDriver& protocol) {
 
 }  // namespace
 
+void Evidence::Add(Evidence more) {
+  checked += more.checked;
+  violations += more.violations;
+  contradictions += more.contradictions;
+  for (Caveat& caveat : more.caveats) caveats.push_back(std::move(caveat));
+  refused += more.refused;
+  undecided += more.undecided;
+  not_run += more.not_run;
+  interrupted |= more.interrupted;
+}
+
 Verdict Decide(Evidence evidence) {
   Verdict verdict{kNothingFound, {}};
   const bool found = evidence.violations > 0 || evidence.contradictions > 0;
@@ -102,7 +113,7 @@ Verdict Decide(Evidence evidence) {
       caveat.code = kNothingFound;
     (IsRemark(caveat) ? verdict.remarks : verdict.caveats).push_back(std::move(caveat));
   }
-  if (evidence.checked == 0 && !evidence.asked_for_nothing && !found) {
+  if (evidence.checked == 0 && !evidence.asked_for_nothing && !found && evidence.refused == 0) {
     verdict.caveats.push_back(MakeCaveat(CaveatKind::kNothingChecked));
   }
   if (evidence.wish == Evidence::Wish::kViolation && evidence.violations == 0) {
@@ -111,7 +122,15 @@ Verdict Decide(Evidence evidence) {
   if (evidence.wish == Evidence::Wish::kNoViolation && evidence.violations > 0)
     verdict.code = kViolationFound;
   if (evidence.contradictions > 0) verdict.code = kNondeterminism;
+  if (evidence.interrupted) verdict.code = FirstOf(verdict.code, kWasInterrupted);
+  if (evidence.undecided > 0) verdict.code = FirstOf(verdict.code, kUndecided);
+  if (evidence.refused > 0) verdict.code = FirstOf(verdict.code, kBadInput);
   for (const Caveat& caveat : verdict.caveats) verdict.code = FirstOf(verdict.code, caveat.code);
+  if (verdict.passed() && evidence.not_run > 0 && !found) {
+    verdict.caveats.push_back(
+        {kUndecided, "ended early", "The work ended early, and nothing says why."});
+    verdict.code = kUndecided;
+  }
   return verdict;
 }
 

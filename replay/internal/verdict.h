@@ -29,6 +29,13 @@ struct Evidence {
   std::uint64_t contradictions = 0;
   // What was left out.
   std::vector<Caveat> caveats = {};
+  std::uint64_t refused = 0;    // inputs that are invalid, and outputs that could not be written
+  std::uint64_t undecided = 0;  // results that the command has explained, without a caveat
+  std::uint64_t not_run = 0;    // work that was asked for, and has no result
+  bool interrupted = false;     // by a signal
+
+  // Adds the evidence of more work. The wish stays.
+  void Add(Evidence more);
 };
 
 struct Verdict {
