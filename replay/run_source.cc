@@ -273,6 +273,7 @@ absl::StatusOr<RunAsScenario> AsScenario(const RunSource& source) {
     return run;
   }
   AddSentence(rechecked.doubt, run.made.remark);
+  run.doubts = EvidenceOf(rechecked).caveats;
   run.stale = std::move(rechecked.stale);
   return run;
 }

@@ -85,6 +85,7 @@ struct RunAsScenario {
   MadeRun made;
   std::optional<RunSettings> settings;  // of the run, if `scenario` was recorded from it
   std::string stale;                    // see Rechecked
+  std::vector<Caveat> doubts;           // of the search near it; they include `stale`
 };
 // If an edit has moved a saved finding off its bug, this is the run near it that still fails.
 absl::StatusOr<RunAsScenario> AsScenario(const RunSource& source);

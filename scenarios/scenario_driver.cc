@@ -268,11 +268,13 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
       effects_.Touch(rule.item);
   }
   // A violation in the step that breaks a `never` says more.
-  if (!outcome.violation.has_value() && !is_ending_) {
+  // A failure that is not counted ends the run too, so its open steps are not to blame.
+  const bool is_cut_short = outcome.violation.has_value() || outcome.ending == Ending::kExcused;
+  if (!is_cut_short && !is_ending_) {
     if (result_.stuck.empty() && outcome.ending != Ending::kInterrupted) conditions_.Conclude(run);
     HasFailed();
   }
-  const bool went_well = !outcome.violation.has_value() && result_.stuck.empty();
+  const bool went_well = !is_cut_short && result_.stuck.empty();
   if (went_well && AnswersFit(run) && !unanswered_.empty()) {
     const auto first =
         std::min_element(unanswered_.begin(), unanswered_.end(),

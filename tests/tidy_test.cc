@@ -103,6 +103,15 @@ const std::vector<Ban>& Bans() {
        "generic code knows no protocol by name",
        {"vsr::Config config;", "abd::Config config;", "#include \"stampede/core/vsr/vsr.h\"",
         "#include \"stampede/core/abd/abd.h\""}},
+      {R"(\bk(NothingFound|ViolationFound|BadInput|Nondeterminism|NeverReached|WasInterrupted)\b)"
+       R"(|(^|[^:]|internal::)\bkUndecided\b|\bFirstOf\()",
+       "^(cli|testing)/",
+       // The code of a command that judges nothing, and a signal handler.
+       R"(^cli/internal/(log\.h|progress\.cc)$)",
+       "exit codes come from Decide() in replay/internal/verdict.h, which takes evidence",
+       {"return kNothingFound;", "return kViolationFound;", "return kBadInput;",
+        "return kNondeterminism;", "return kNeverReached;", "return kWasInterrupted;",
+        "return kUndecided;", "return internal::kUndecided;", "return FirstOf(a, b);"}},
   };
   return bans;
 }

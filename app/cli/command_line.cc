@@ -22,6 +22,7 @@
 #include "stampede/cli/internal/maelstrom_options.h"
 #include "stampede/cli/internal/standard_output.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/internal/inherited_state.h"
 #include "stampede/core/internal/node_language.h"
 #include "stampede/hunt/process/debuggers.h"
 
@@ -37,11 +38,11 @@ std::optional<int> Parse(int argc, const char* const* argv, Arguments& arguments
     return RefuseInput(status);
   }
   if (!parsed.ok()) {
-    RefuseInput(parsed.status());
+    const int code = RefuseInput(parsed.status());
     LogInfo(who_says + " the available options");
-    return kBadInput;
+    return code;
   }
-  if (!*parsed) return kNothingFound;  // help or version
+  if (!*parsed) return kDone;  // help or version
   return std::nullopt;
 }
 
@@ -61,6 +62,8 @@ int Do(const CommandWork& work, const Arguments& arguments) {
 }
 
 int DoWithOutput(const CommandWork& work, const Arguments& arguments) {
+  if (const absl::Status status = arguments.CheckOutputs(); !status.ok())
+    return RefuseInput(status);
   const std::vector<std::string*> files = arguments.FilesAsOutput();
   if (files.empty()) return Do(work, arguments);
   if (files.size() > 1)
@@ -219,17 +222,14 @@ int Catching(Work work) {
   try {
     return work();
   } catch (const std::bad_alloc&) {
-    LogError("there is not enough memory");
-    return kBadInput;
+    return RefuseInput(absl::ResourceExhaustedError("there is not enough memory"));
   } catch (const std::length_error&) {
-    LogError("there is not enough memory");
-    return kBadInput;
+    return RefuseInput(absl::ResourceExhaustedError("there is not enough memory"));
   } catch (const std::filesystem::filesystem_error& error) {
-    LogError(error.what());
-    return kBadInput;
+    return RefuseInput(absl::InvalidArgumentError(error.what()));
   } catch (const nlohmann::json::exception& error) {
-    LogError("this is a bug in Stampede, please report it: " + std::string(error.what()));
-    return kNondeterminism;
+    return ReportFailure("this is a bug in Stampede, please report it: " +
+                         std::string(error.what()));
   }
 }
 
@@ -270,11 +270,11 @@ class PrintableOutput final : public std::streambuf {
 // Runs `work` with escaped output. A failed write to standard output is an error.
 template <class Work>
 int Printing(Work work) {
-  int exit_code = kNothingFound;
-  {
+  internal::ResetInheritedState();
+  const int exit_code = [&] {
     PrintableOutput out;
-    exit_code = Catching(work);
-  }
+    return Catching(work);
+  }();
   errno = 0;
   std::cout.flush();
   if (std::cout.good() && std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
@@ -282,7 +282,7 @@ int Printing(Work work) {
            std::string(errno == 0 ? "it failed" : std::strerror(errno)));
   std::cout.clear();
   std::clearerr(stdout);
-  return FirstOf(kBadInput, exit_code);
+  return ExitCodeOf({.refused = 1, .parts = {exit_code}});
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "stampede/core/internal/inherited_state.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/finding_groups.h"
@@ -66,11 +67,8 @@ void Judge(const HuntSummary& summary, HuntReport& report) {
   report.exit_code = verdict.code;
   report.never_reached = NeverCameUp(summary.required(), CoveredTotals(summary.state.counts));
   for (const internal::Caveat& caveat : verdict.caveats) {
-    if (caveat.code == internal::kNothingFound)
-      report.warnings += internal::ShowCaveats({&caveat, 1});
-    const bool is_unasked =
-        caveat.code == internal::kNeverReached && caveat.kind != internal::CaveatKind::kRequired;
-    if (caveat.code != internal::kUndecided && !is_unasked) continue;
+    if (caveat.is_harmless()) report.warnings += internal::ShowCaveats({&caveat, 1});
+    if (caveat.is_harmless() || caveat.kind == internal::CaveatKind::kRequired) continue;
     report.blind += (report.blind.empty() ? "" : " ") + caveat.text;
     if (caveat.kind == internal::CaveatKind::kUndeclaredViolation)
       report.blind += "\n  " + absl::StrJoin(caveat.advice, "\n  ") + "\n";
@@ -94,6 +92,7 @@ void AddUndeclared(const ProtocolDriver& protocol, const HuntOptions& options, H
 }  // namespace
 
 absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOptions& options) {
+  internal::ResetInheritedState();
   const auto runs = protocol.Open(options.choices);
   if (!runs.ok()) return runs.status();
   const internal::IdleChoices idle = internal::FindIdleChoices(options.choices, **runs);

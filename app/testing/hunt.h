@@ -49,7 +49,7 @@ struct HuntOptions {
   // and every fault that its runs may have. Ignored with `only_run`.
   std::vector<std::string> require = {};
   // How many runs may be undecided because a check gave up, such as "20" or "1%".
-  std::string allow_undecided = "1%";
+  std::string allow_undecided = "0";
   // Returns a finding's instructions for repeating its run. The default says to set `only_run`.
   std::function<std::string(std::uint64_t run_seed)> replay_command = {};
 };

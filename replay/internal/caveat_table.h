@@ -23,6 +23,8 @@ struct Caveat {
   std::string brief = {};  // completes "Nothing found, but"; empty if the user knows
   CaveatKind kind = CaveatKind::kOther;
   STAMPEDE_FIELDS(Caveat, code, name, text, advice, brief, kind)
+
+  bool is_harmless() const { return code == kNothingFound; }  // work with it may still pass
 };
 
 // `values` replace $0, $1 and so on in the row of that kind.

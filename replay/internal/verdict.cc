@@ -101,10 +101,23 @@ void Evidence::Add(Evidence more) {
   undecided += more.undecided;
   not_run += more.not_run;
   interrupted |= more.interrupted;
+  parts.insert(parts.end(), more.parts.begin(), more.parts.end());
+}
+
+Result Verdict::result() const {
+  switch (code) {
+    case kNothingFound: return Result::kPasses;
+    case kViolationFound:
+    case kNondeterminism: return Result::kFails;
+    case kBadInput:
+    case kWasInterrupted: return Result::kNotRun;
+    default: return Result::kUndecided;
+  }
 }
 
 Verdict Decide(Evidence evidence) {
-  Verdict verdict{kNothingFound, {}};
+  Verdict verdict{FirstOf(evidence.parts), {}};
+  evidence.checked += evidence.parts.size();
   const bool found = evidence.violations > 0 || evidence.contradictions > 0;
   for (Caveat& caveat : evidence.caveats) {
     // Such a violation must not fail a job that a declared one would pass.
@@ -120,7 +133,7 @@ Verdict Decide(Evidence evidence) {
     verdict.caveats.push_back(MakeCaveat(CaveatKind::kExpectedFinding));
   }
   if (evidence.wish == Evidence::Wish::kNoViolation && evidence.violations > 0)
-    verdict.code = kViolationFound;
+    verdict.code = FirstOf(verdict.code, kViolationFound);
   if (evidence.contradictions > 0) verdict.code = kNondeterminism;
   if (evidence.interrupted) verdict.code = FirstOf(verdict.code, kWasInterrupted);
   if (evidence.undecided > 0) verdict.code = FirstOf(verdict.code, kUndecided);
@@ -204,6 +217,12 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
          "This is a short run: it was checked for safety only, not for liveness."});
   }
   return evidence;
+}
+
+std::vector<Caveat> DoubtsOf(const RunNotes& notes) {
+  std::vector<Caveat> caveats = CaveatsOf(notes);
+  std::erase_if(caveats, [](const Caveat& caveat) { return caveat.code != kUndecided; });
+  return caveats;
 }
 
 std::string ShowCaveats(std::span<const Caveat> caveats) {

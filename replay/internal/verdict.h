@@ -1,7 +1,8 @@
 // The one place that decides a verdict, for every command, JUnit and the GoogleTest assertions.
 //
-// A caller collects Evidence: what was asked, what was checked and what was left out. Exit code 0
-// needs evidence that something was checked, and no caveat that calls for another code.
+// A caller collects Evidence: what was asked, what was checked and what was left out. A pass needs
+// evidence that something was checked, and nothing that speaks against it. Only a pass gives exit
+// code 0, marks a corpus entry as fixed, or deletes one.
 #ifndef STAMPEDE_REPLAY_INTERNAL_VERDICT_H_
 #define STAMPEDE_REPLAY_INTERNAL_VERDICT_H_
 
@@ -33,10 +34,18 @@ struct Evidence {
   std::uint64_t undecided = 0;  // results that the command has explained, without a caveat
   std::uint64_t not_run = 0;    // work that was asked for, and has no result
   bool interrupted = false;     // by a signal
+  // The exit codes of parts that are decided already, as in a child process. Each counts as
+  // checked.
+  std::vector<int> parts = {};
 
   // Adds the evidence of more work. The wish stays.
   void Add(Evidence more);
 };
+
+enum class Result : std::uint8_t { kFails, kPasses, kUndecided, kNotRun };
+constexpr auto EnumNames(Result) {
+  return Names("fails", "passes", "undecided", "not-run");
+}
 
 struct Verdict {
   int code = kNothingFound;
@@ -44,6 +53,7 @@ struct Verdict {
   std::vector<Caveat> remarks = {};  // see IsRemark()
 
   bool passed() const { return code == kNothingFound; }
+  Result result() const;
 };
 
 Verdict Decide(Evidence evidence);
@@ -57,6 +67,9 @@ std::vector<Caveat> CaveatsOf(const ProtocolDriver& protocol,
 std::vector<Caveat> CaveatsOf(const SeededRuns& runs);
 
 Evidence EvidenceOf(const RunOutcome& outcome);
+
+// The caveats of these notes that are evidence of a bug, and so keep a run from passing.
+std::vector<Caveat> DoubtsOf(const RunNotes& notes);
 
 // The caveats as lines of text.
 std::string ShowCaveats(std::span<const Caveat> caveats);

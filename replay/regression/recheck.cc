@@ -72,17 +72,23 @@ struct SearchedRun {
   std::uint64_t steps = 0;
   std::string violation;  // see NameOfKind()
   bool is_undecided = false;
-  bool has_fault = false;  // a fault step took effect
-  bool is_whole = false;   // it passed, and all steps took effect
-  bool has_undeclared = false;
-  STAMPEDE_FIELDS(SearchedRun, steps, violation, is_undecided, has_fault, is_whole, has_undeclared)
+  bool has_fault = false;    // a fault step took effect
+  bool is_whole = false;     // it passed, and all steps took effect
+  bool is_doubtful = false;  // see DoubtsOfRun()
+  STAMPEDE_FIELDS(SearchedRun, steps, violation, is_undecided, has_fault, is_whole, is_doubtful)
 };
+
+// The signs of a bug in a run without a violation. A check that only gave up is none.
+std::vector<Caveat> DoubtsOfRun(const RunOutcome& run) {
+  if (run.violation.has_value()) return {};
+  return run.ending == Ending::kExcused ? EvidenceOf(run).caveats : DoubtsOf(run.notes);
+}
 
 SearchedRun SummarizeRun(const RunOutcome& run) {
   return {.steps = run.steps,
           .violation = run.violation.has_value() ? NameOfKind(*run.violation) : "",
           .is_undecided = run.undecided,
-          .has_undeclared = !run.undeclared().empty()};
+          .is_doubtful = !DoubtsOfRun(run).empty()};
 }
 
 SearchedRun SummarizeRun(const scenario::Scenario& scenario, const ScenarioResult& result,
@@ -270,9 +276,8 @@ class Rechecker {
                            (run.violation == wanted_ || !rechecked_.others.contains(run.violation));
       if (is_news && ShowsBug(runs->scenario(number), absl::StrCat(stage.name, ":", number)))
         return true;
-      if (run.has_undeclared && run.violation.empty() && !expects_violation() &&
-          rechecked_.undeclared_run.empty() && first_.result.run.undeclared().empty())
-        NoteUndeclared(runs->scenario(number), absl::StrCat(stage.name, ":", number));
+      if (run.is_doubtful && rechecked_.doubts.empty() && DoubtsOfRun(first_.result.run).empty())
+        NoteDoubts(runs->scenario(number), absl::StrCat(stage.name, ":", number));
     }
     has_hunted_ = stage.open == nullptr;
     searched_.push_back(absl::StrCat(
@@ -288,20 +293,15 @@ class Rechecker {
       ++(run.ok() && run->is_excused ? excused_ : undecided_);
       return false;
     }
-    // Another violation is another bug, which must not keep this test red. But declaring a
-    // guarantee must not turn an undecided test green.
-    const std::string kind = NameOfKind(*run->result.run.violation);
-    const Guarantees broken =
-        Guarantees::Of(run->result.run.guarantees.value_or(std::vector<Guarantee>()));
-    const bool is_other =
-        !wanted_.empty() && kind != wanted_ && (broken & protocol_.guarantees().declared).empty();
-    if (expects_violation() ? !Disagreement(scenario_.expect, run->result).empty() : is_other) {
-      rechecked_.others.emplace(kind, name);
+    const Violation& violation = *run->result.run.violation;
+    if (is_old_ && is_saved() && !expects_violation() && is_old_(protocol_, other, violation)) {
+      ++rechecked_.old[SignatureOf(violation)];
       return false;
     }
-    if (const Violation& violation = *run->result.run.violation;
-        is_old_ && is_saved() && !expects_violation() && is_old_(protocol_, other, violation)) {
-      ++rechecked_.old[SignatureOf(violation)];
+    const std::string kind = NameOfKind(violation);
+    if (expects_violation() ? !Disagreement(scenario_.expect, run->result).empty()
+                            : !wanted_.empty() && kind != wanted_) {
+      rechecked_.others.emplace(kind, name);
       return false;
     }
     rechecked_.failing = std::move(other);
@@ -309,11 +309,9 @@ class Rechecker {
     return true;
   }
 
-  void NoteUndeclared(const scenario::Scenario& other, const std::string& name) {
-    const RunOutcome run = RunAttempt(protocol_, other).value_or(Attempt()).result.run;
-    if (run.undeclared().empty()) return;
-    rechecked_.undeclared_run = name;
-    rechecked_.undeclared = run.notes;
+  void NoteDoubts(const scenario::Scenario& other, const std::string& name) {
+    rechecked_.doubts = DoubtsOfRun(RunAttempt(protocol_, other).value_or(Attempt()).result.run);
+    if (!rechecked_.doubts.empty()) rechecked_.doubtful_run = name;
   }
 
   std::string Summary() const {
@@ -382,7 +380,7 @@ void TryEnding(const ProtocolDriver& protocol, const scenario::Scenario& scenari
   longer.stops_midway = false;
   const RunOutcome run = RunAttempt(protocol, longer).value_or(Attempt()).result.run;
   const std::optional<Violation>& violation = run.violation;
-  if (scenario.is_strict && !run.undeclared().empty()) rechecked.undeclared = run.notes;
+  if (scenario.is_strict && DoubtsOfRun(ran.run).empty()) rechecked.doubts = DoubtsOfRun(run);
   if (!violation.has_value()) return;
   const std::string text = "The file ends while " + ran.open_at_end +
                            ", and if the run goes on, it violates " + violation->invariant +
@@ -578,6 +576,25 @@ absl::StatusOr<Attempt> RunAttempt(const ProtocolDriver& protocol,
     });
   }
   return attempt;
+}
+
+Evidence EvidenceOf(const Rechecked& rechecked,
+                    const std::function<std::string(const std::string& run)>& command) {
+  if (rechecked.failing.has_value()) return {.violations = 1};
+  Evidence evidence;
+  const auto add = [&](Caveat caveat, const std::string& run) {
+    if (command && !run.empty()) caveat.advice.push_back("Replay it: " + command(run));
+    evidence.caveats.push_back(std::move(caveat));
+  };
+  for (const auto& [violation, run] : rechecked.others) {
+    add({.name = "another violation",
+         .text = "A run of the search violates " + violation +
+                 ". That is another bug, or the same one in another form."},
+        run);
+  }
+  for (const Caveat& caveat : rechecked.doubts) add(caveat, rechecked.doubtful_run);
+  if (!rechecked.stale.empty()) add(MakeCaveat(CaveatKind::kStale, {rechecked.stale}), "");
+  return evidence;
 }
 
 Rechecked Recheck(const ProtocolDriver& protocol, const scenario::Scenario& scenario,

@@ -10,9 +10,11 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/internal/verdict.h"
 
 namespace stampede::internal {
 
@@ -83,11 +85,16 @@ struct Rechecked {
   std::string doubt;       // see DoubtAboutLimit(). It keeps the outcome, but nothing may delete it
   std::string note;        // for the user; empty if the first run says all
   std::uint64_t runs = 0;  // besides the first
-  // The first run of the search that violated an undeclared guarantee: its name and its notes.
-  std::string undeclared_run;
-  RunNotes undeclared;
+  // The first run of the search that showed signs of a bug, such as the violation of an undeclared
+  // guarantee: its name, and those caveats.
+  std::string doubtful_run;
+  std::vector<Caveat> doubts;
   std::map<std::string, std::uint64_t> old;  // the failing runs that `is_old` excused, by signature
 };
+// What the search adds to the evidence of the first run. `command` returns the command that replays
+// a named run of the search, and may be empty.
+Evidence EvidenceOf(const Rechecked& rechecked,
+                    const std::function<std::string(const std::string& run)>& command = {});
 // Whether a baseline has the failure of this run too.
 using IsOldFailure =
     std::function<bool(const ProtocolDriver&, const scenario::Scenario&, const Violation&)>;

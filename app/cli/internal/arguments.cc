@@ -1,6 +1,7 @@
 #include "stampede/cli/internal/arguments.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <set>
 
@@ -165,9 +166,14 @@ SubcommandOption& SubcommandOption::IsFolder() {
   return *this;
 }
 
+SubcommandOption& SubcommandOption::IsOutput() {
+  facts_->options[option_].is_output = true;
+  return *this;
+}
+
 SubcommandOption& SubcommandOption::IsOutputFile(std::string& path) {
   facts_->options[option_].output_file = &path;
-  return *this;
+  return IsOutput();
 }
 
 SubcommandOption& SubcommandOption::Between(std::uint64_t low, std::uint64_t high) {
@@ -283,6 +289,56 @@ std::vector<std::string> Arguments::WithoutEffect() const {
       notes.push_back(option->get_name() + " has no effect " + why_not);
   }
   return notes;
+}
+
+absl::Status CheckNotReplaced(const std::string& input, const std::string& output) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  if (output == "-" || !fs::is_regular_file(output, error)) return absl::OkStatus();
+  if (fs::equivalent(input == "-" ? "/dev/stdin" : input, output, error))
+    return absl::InvalidArgumentError(output + " is an input of this command: choose another name");
+  if (output.ends_with(".html")) return absl::OkStatus();  // no command reads pages
+  for (fs::path above = fs::canonical(output, error); above.has_relative_path();) {
+    above = above.parent_path();
+    if (!fs::equivalent(input, above, error)) continue;
+    return absl::InvalidArgumentError(output + " is in the directory " + input +
+                                      ", which this command reads: choose another name");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Arguments::CheckOutputs() const {
+  std::vector<CLI::App*> apps = app_->get_subcommands();
+  apps.push_back(app_.get());
+  OptionErrors errors;
+  std::vector<std::string> inputs;
+  std::map<std::filesystem::path, const CLI::Option*> outputs;
+  for (const CLI::App* app : apps) {
+    for (const CLI::Option* option : app->get_options()) {
+      const auto facts = facts_.options.find(option);
+      const bool is_output = facts != facts_.options.end() && facts->second.is_output;
+      for (const std::string& value : option->results()) {
+        std::error_code error;
+        if (is_output && value != "-" && !std::filesystem::is_character_file(value, error)) {
+          const auto path =
+              std::filesystem::weakly_canonical(std::filesystem::absolute(value), error);
+          errors.RefuseIf(!outputs.emplace(path, option).second && !error,
+                          "two options would write " + value + ": choose another name");
+        } else if (!is_output && option->get_positional()) {
+          inputs.push_back(value);
+        } else if (!is_output) {  // a file, or a command such as "python3 node.py"
+          for (const std::string& word : SplitShellWords(ShellWord(value) + " " + value)) {
+            if (std::filesystem::is_regular_file(word, error)) inputs.push_back(word);
+          }
+        }
+      }
+    }
+  }
+  for (const auto& [path, option] : outputs) {
+    for (const std::string& input : inputs)
+      errors.Note(CheckNotReplaced(input, option->results().back()), option->get_name());
+  }
+  return errors.first();
 }
 
 std::vector<std::string*> Arguments::FilesAsOutput() const {

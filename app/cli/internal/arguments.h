@@ -41,6 +41,7 @@ struct OptionFacts {
     ValuesByProtocol by_protocol;
     bool only_offered = false;
     bool is_usual = false;
+    bool is_output = false;
     std::string* output_file = nullptr;
   };
   struct OfCommand {
@@ -65,7 +66,9 @@ class SubcommandOption {
   SubcommandOption& AcceptsCommitHash();
   // The option names a folder, so it refuses `-`.
   SubcommandOption& IsFolder();
-  // The option names a file to write, so `-` means standard output. `path` is its variable.
+  // The option names a file to write: see Arguments::CheckOutputs().
+  SubcommandOption& IsOutput();
+  // The same, and `-` means standard output. `path` is its variable.
   SubcommandOption& IsOutputFile(std::string& path);
 
  private:
@@ -165,6 +168,10 @@ struct ProgramDescription {
   std::vector<CommandDescription> commands;
 };
 
+// Returns an error if writing the file `output` would replace the file `input`, or a file in that
+// directory other than a page.
+absl::Status CheckNotReplaced(const std::string& input, const std::string& output);
+
 class Arguments {
  public:
   Arguments(const Program& program, std::string_view description, std::string_view footer);
@@ -185,6 +192,8 @@ class Arguments {
   absl::StatusOr<bool> Parse(int argc, const char* const* argv);
   // One sentence for each option that was given and has no effect: see Subcommand::OnlyIf().
   std::vector<std::string> WithoutEffect() const;
+  // Returns an error if an option would overwrite a file that another argument names.
+  absl::Status CheckOutputs() const;
   // The variables of options that name a file to write, and that the user has set to `-`.
   std::vector<std::string*> FilesAsOutput() const;
 

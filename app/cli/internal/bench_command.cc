@@ -488,10 +488,10 @@ absl::StatusOr<int> MakeHunts(Measurement& measurement) {
   auto hunts = MakeScoreboardHunts(measurement.plan, ListenForInterrupts(), progress, kInterval);
   line.Clear();
   if (!hunts.ok()) return hunts.status();
-  int exit_code = hunts->interrupted ? kWasInterrupted : kNothingFound;
+  internal::Evidence evidence{.checked = hunts->defects.size(), .interrupted = hunts->interrupted};
   for (const std::string& what : hunts->nondeterministic) {
     LogError("not deterministic, and does not count: " + what);
-    exit_code = kNondeterminism;
+    ++evidence.contradictions;
   }
   for (const DefectHunts& defect : hunts->defects) {
     const bool internal =
@@ -500,12 +500,12 @@ absl::StatusOr<int> MakeHunts(Measurement& measurement) {
     if (!internal) continue;
     LogError(defect.defect + ": a hunt ended with " + std::string(kInternalErrorName) +
              ", a bug in Stampede or in an invariant");
-    exit_code = kNondeterminism;
+    ++evidence.contradictions;
   }
   if (!hunts->interrupted) DropFindingsOfOtherBugs(measurement.plan, hunts->defects);
   measurement.board.interrupted = hunts->interrupted;
   measurement.board.defects = std::move(hunts->defects);
-  return exit_code;
+  return ExitCodeOf(std::move(evidence));
 }
 
 std::string BoardInFormat(std::string_view format, const Scoreboard& board,
@@ -559,7 +559,7 @@ int BenchHunting(BenchOptions& options) {
   if (earlier->has_value()) comparison = *Compare(**earlier, board);
   const auto status =
       PrintBoard(*measurement, comparison.has_value() ? &*comparison : nullptr, options);
-  return status.ok() ? *exit_code : FirstOf(RefuseInput(status), *exit_code);
+  return status.ok() ? *exit_code : ExitCodeOf({.parts = {RefuseInput(status), *exit_code}});
 }
 
 int Bench(BenchOptions& options) {
@@ -568,7 +568,7 @@ int Bench(BenchOptions& options) {
     std::cout
         << "  " << kHunting
         << "   how soon hunts find each planted defect of a protocol: runs, events, CPU time\n";
-    return kNothingFound;
+    return kDone;
   }
   return RefuseInput(absl::InvalidArgumentError("there is no bench '" + options.bench + "'" +
                                                 Suggestion(options.bench, std::array{kHunting})));

@@ -247,7 +247,7 @@ CommandWork CompletionCommand(Subcommand& command, const CommandContext& context
   return {.run = [shell, &context] {
     const auto print = *shell == "bash" ? PrintBash : *shell == "zsh" ? PrintZsh : PrintFish;
     print(DescribeProgram(context));
-    return kNothingFound;
+    return kDone;
   }};
 }
 

@@ -113,7 +113,7 @@ int Repeat(Debugger& debugger, const Earlier& earlier) {
     if (!answer.ok()) return RefuseInput(answer.status(), earlier.lines[i]);
     PrintNow(*answer);
   }
-  return kNothingFound;
+  return kDone;
 }
 
 volatile std::sig_atomic_t long_way_interrupted = 0;
@@ -134,14 +134,17 @@ int ServeDebugger(const DebugInput& input, const Earlier& earlier,
                            : run.is_shrunk      ? "the shrunk run of seed " + run.name
                                                 : run.name;
   Debugger debugger(run.source->protocol(), std::make_shared<const Recording>(*std::move(recorded)),
-                    name, WriteFile);
+                    name, [&run](const std::string& file, const std::string& text) {
+                      const absl::Status status = CheckNotReplaced(run.name, file);
+                      return status.ok() ? WriteFile(file, text) : status;
+                    });
   const bool typed = !input.script.has_value();
   if (typed) debugger.StopWhen([] { return long_way_interrupted != 0; });
   CommandLines lines(input.script, earlier.lines.size(), debugger);
   if (earlier.lines.empty()) PrintNow(debugger.Introduction());
   for (const std::string& line : earlier.lines) lines.Remember(line);
   int exit_code = Repeat(debugger, earlier);
-  while (exit_code == kNothingFound && !debugger.quits()) {
+  while (exit_code == kDone && !debugger.quits()) {
     const auto line = lines.Next();
     if (!line.has_value()) break;
     note(*line);
@@ -194,9 +197,9 @@ int ServeInChildren(const DebugInput& input) {
     const auto& death = (*child)->death();
     const bool in_a_run = death.has_value() && death->run != 0;
     if (!in_a_run || earlier.deaths.size() == kMostDeaths) {
-      LogError("the debugger ended: " +
-               (death.has_value() ? death->AsFatalStep(1).summary : std::string("cause unknown")));
-      return kNondeterminism;
+      return ReportFailure("the debugger ended: " + (death.has_value()
+                                                         ? death->AsFatalStep(1).summary
+                                                         : std::string("cause unknown")));
     }
     earlier.deaths.push_back({earlier.lines.size(), death->AsFatalStep(death->run)});
   }

@@ -25,7 +25,7 @@ int Diff(const DiffOptions& options) {
             << ShowDifference(*difference, options.lines);
   const bool same = difference->changed.empty() && difference->steps_only_a.empty() &&
                     difference->steps_only_b.empty();
-  return same ? kNothingFound : kViolationFound;
+  return ExitCodeOf({.checked = 1, .violations = same ? 0U : 1U});
 }
 
 }  // namespace

@@ -149,8 +149,10 @@ int RunExplore(const ExploreCommandOptions& options) {
   line.Clear();
   if (!report.ok()) return RefuseInput(report.status());
   internal::Evidence evidence = internal::EvidenceOf(*report);
-  if (interrupted)
-    evidence.caveats.push_back({kWasInterrupted, "interrupted", "The search was interrupted."});
+  if (interrupted) {
+    evidence.caveats.push_back(MakeCaveat(internal::CaveatKind::kInterrupted));
+    evidence.caveats.back().text = "The search was interrupted.";
+  }
   std::vector<internal::Caveat> standing = internal::CaveatsOf(*options.protocol, explore.disable);
   std::erase_if(standing, [&](const internal::Caveat& caveat) {
     return caveat.name == "slip" && internal::IsOfUnlistedMember(caveat.text);
@@ -173,7 +175,7 @@ int RunExplore(const ExploreCommandOptions& options) {
   if (!report->violation.has_value() || options.out.empty()) return code;
   const std::string file = WriteScenario(report->schedule, options.protocol->vocabulary(), "");
   if (const auto status = WriteFile(options.out, file); !status.ok()) {
-    return FirstOf(code, RefuseInput(status, "--out"));
+    return ExitCodeOf({.parts = {code, RefuseInput(status, "--out")}});
   }
   if (human)
     std::cout << "Replay it: " << options.context.program.Typed("replay " + ShellWord(options.out))

@@ -80,8 +80,7 @@ int ChildOptions::Call(const std::function<int()>& body) const {
   if (!called.ok()) return ReportFailure(called.status());
   std::cerr << Printable(called->said, IsTerminal(STDERR_FILENO));
   if (!called->death.has_value()) return PrintCalled(called->value);
-  LogError("the run could not be repeated: " + called->death->AsFatalStep(1).summary);
-  return kNondeterminism;
+  return ReportFailure("the run could not be repeated: " + called->death->AsFatalStep(1).summary);
 }
 
 }  // namespace stampede

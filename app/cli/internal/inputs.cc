@@ -73,6 +73,9 @@ absl::Status CheckOutputs(const std::vector<std::string>& inputs,
                           const std::vector<std::string>& outputs) {
   std::map<std::string, std::string> from;  // maps each output to its input
   for (std::size_t i = 0; i < inputs.size(); ++i) {
+    for (const std::string& input : inputs) {
+      if (auto status = CheckNotReplaced(input, outputs[i]); !status.ok()) return status;
+    }
     const auto [known, added] = from.emplace(outputs[i], inputs[i]);
     if (added) continue;
     return absl::InvalidArgumentError(known->second + " and " + inputs[i] +

@@ -185,7 +185,7 @@ int PrintList(const ListOptions& options, const ProtocolRegistry& protocols) {
       ListOfProtocol(list, *protocol);
     }
   }
-  return kNothingFound;
+  return kDone;
 }
 
 }  // namespace

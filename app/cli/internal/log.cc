@@ -52,11 +52,14 @@ bool LogsDebug() {
 int RefuseInput(const absl::Status& status, std::string_view where) {
   const std::string message(status.message());
   LogError(where.empty() ? message : std::string(where) + ": " + message);
-  return kBadInput;
+  return ExitCodeOf({.refused = 1});
 }
 int ReportFailure(const absl::Status& status) {
-  LogError(std::string(status.message()));
-  return kNondeterminism;
+  return ReportFailure(std::string(status.message()));
+}
+int ReportFailure(std::string_view message) {
+  LogError(message);
+  return ExitCodeOf({.contradictions = 1});
 }
 
 }  // namespace stampede

@@ -49,7 +49,7 @@ int PrintManual(const ProgramDescription& program) {
             << Roff(program.footer)
             << "\n.SH ENVIRONMENT\n.TP\n.B STAMPEDE_LOG\nThe default of \\fB\\-\\-log\\fR.\n"
                ".TP\n.B NO_COLOR\nIf set and not empty, nothing is printed in color.\n";
-  return kNothingFound;
+  return kDone;
 }
 
 }  // namespace

@@ -93,7 +93,7 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
     state.required = *std::move(required);
   }
   const auto status = WriteMerged(*summary, options.out, &ListenForInterrupts());
-  if (absl::IsCancelled(status)) return kWasInterrupted;
+  if (absl::IsCancelled(status)) return ExitCodeOf({.interrupted = true});
   if (!status.ok()) return RefuseInput(status);
   return PrintStoredHunt(*summary, options, context.program);
 }
@@ -113,7 +113,7 @@ int ShowStatusOfSearch(std::istream& file, const MergeOptions& options) {
   } else {
     std::cout << "The checkpoint of " << ShowCheckpoint(*held) << ".\n";
   }
-  return kNothingFound;
+  return kDone;
 }
 
 // Writes no file.
@@ -126,7 +126,7 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
   if (!summary.ok()) return RefuseInput(summary.status());
   PrintStoredHunt(*summary, options, context.program);
   if (options.format == "human") std::cout << ShowNotEnded(*summary);
-  return summary->damaged.empty() ? kNothingFound : kBadInput;
+  return summary->damaged.empty() ? kDone : ExitCodeOf({.refused = 1});
 }
 
 }  // namespace

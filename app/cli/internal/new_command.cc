@@ -248,7 +248,7 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
     std::cout << "Created " << options.name << "/, which hunts Debian's Redis. Next:\n\n  cd "
               << options.name << "\n  " << stampede.Typed("hunt --cluster cluster.json")
               << "\n\nThe hunt finds a lost write. See README.md for next steps.\n";
-    return kNothingFound;
+    return kDone;
   }
   const std::string program = "build/" + project->names.program;
   std::cout << "Created " << options.name << "/, a project of " << project->files.size()
@@ -256,12 +256,12 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
             << "  cd " << options.name << "\n";
   if (IsLanguage(project->kind.name)) {
     SayHowToHuntNode(*project, stampede);
-    return kNothingFound;
+    return kDone;
   }
   if (kind == "library-rust") {
     std::cout << "  cargo test\n  cargo run -- hunt --defect " << project->kind.defect
               << "\n\nSee README.md for how to connect your library.\n";
-    return kNothingFound;
+    return kDone;
   }
   std::cout << "  cmake -B build && cmake --build build -j 2\n"
             << "  " << program << " hunt --runs 1000\n"
@@ -269,7 +269,7 @@ int MakeProject(const NewOptions& options, const Program& stampede) {
             << "  ctest --test-dir build --output-on-failure\n\n"
             << "The first hunt finds nothing, the second finds the defect. See README.md for a "
                "tour of the files\nand next steps.\n";
-  return kNothingFound;
+  return kDone;
 }
 
 }  // namespace

@@ -38,14 +38,14 @@ void OnInterrupt(int signal) {
     interrupted_at = at;
     if (signal == SIGTERM && !takes_time_to_end) ArmTheEnd();
   } else if (at - interrupted_at > kAtOnce && signal != SIGHUP) {
-    _exit(kWasInterrupted);
+    _exit(internal::kWasInterrupted);
   }
 }
 
 void OnTheEnd(int) {
   constexpr std::string_view kText = "ended by SIGTERM before the report was complete\n";
-  if (write(STDERR_FILENO, kText.data(), kText.size()) < 0) _exit(kWasInterrupted);
-  _exit(kWasInterrupted);
+  [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, kText.data(), kText.size());
+  _exit(internal::kWasInterrupted);
 }
 
 // A line that wraps cannot be overwritten. Cuts at a comma if there is one.

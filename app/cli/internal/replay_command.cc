@@ -379,28 +379,22 @@ void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::Ma
   using Depth = internal::SearchChoice::Depth;
   const internal::Rechecked rechecked =
       run.source->Recheck(made, std::min(options.of_search.depth, Depth::kNear));
+  const auto command = [&](const std::string& name) {
+    return options.context.program.Typed("replay " + run.words + " --search " + name +
+                                         options.children.Arguments());
+  };
   if (rechecked.failing.has_value()) {
-    ++made.evidence.violations;
     const std::string& stored = run.source->check().invariant;
     std::cout << (stored.empty() ? "" : "It still violates " + stored + ". ") << rechecked.note
               << "\n";
-    if (rechecked.failing_run.empty()) return;
-    std::cout << "Replay it:   "
-              << options.context.program.Typed("replay " + run.words + " --search " +
-                                               rechecked.failing_run + options.children.Arguments())
-              << "\n";
-    return;
+    if (!rechecked.failing_run.empty())
+      std::cout << "Replay it:   " << command(rechecked.failing_run) << "\n";
   }
-  if (const auto undeclared = internal::CaveatsOfUndeclared(rechecked.undeclared);
-      !undeclared.empty() && made.outcome.undeclared().empty()) {
-    made.evidence.caveats.push_back(undeclared.front());
-    std::cout << "Near these steps: " << internal::ShowCaveats(undeclared);
-  }
+  internal::Evidence searched = EvidenceOf(rechecked, command);
+  if (!rechecked.doubts.empty()) std::cout << "Near these steps: ";
+  std::cout << internal::ShowCaveats(searched.caveats);
   if (!rechecked.doubt.empty()) std::cout << rechecked.doubt << "\n";
-  if (rechecked.stale.empty()) return;
-  made.evidence.caveats.push_back(
-      internal::MakeCaveat(internal::CaveatKind::kStale, {rechecked.stale}));
-  std::cout << made.evidence.caveats.back().text << "\n";
+  made.evidence.Add(std::move(searched));
 }
 
 int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
@@ -422,8 +416,13 @@ int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
   if (!made->is_refused) recording.Show(made->outcome, source);
   std::cout << made->account;
   if (!recording.is_debugged()) RecheckPass(run, options, *made);
-  return FirstOf(status.ok() ? kNothingFound : RefuseInput(status),
-                 made->is_refused ? kNondeterminism : internal::Decide(made->evidence).code);
+  if (run.seed.has_value() && !made->outcome.violation.has_value()) {
+    std::cout << "A run seed repeats a finding only with the protocol and the options of its hunt, "
+                 "as the hunt printed them.\n";
+  }
+  if (!status.ok()) made->evidence.parts.push_back(RefuseInput(status));
+  if (made->is_refused) ++made->evidence.contradictions;
+  return ExitCodeOf(made->evidence);
 }
 
 int ReplayOne(const std::string& name, const ReplayOptions& options) {
@@ -436,20 +435,26 @@ int ReplayOne(const std::string& name, const ReplayOptions& options) {
             "--tolerant and --then need a trace: convert the scenario to one with --trace"),
         name);
   }
+  if (run->seed.has_value()) {
+    const std::string& given = options.chosen->choice_options;
+    std::cout << "Run seed " << *run->seed << " of " << run->source->protocol().name() << ", with "
+              << (given.empty() ? "the default options" : OneLine(given)) << ".\n"
+              << std::flush;
+  }
   const auto replay = [&] { return ReplayRun(*run, options); };
   // With --break, replay in this process: the debugger is attached to it, not to a child.
   return options.stop_before.has_value() ? replay() : run->children.Call(replay);
 }
 
 int ReplayAll(const ReplayOptions& options) {
-  int exit_code = kNothingFound;
+  internal::Evidence evidence;
   for (const std::string& run : options.runs) {
     if (options.runs.size() > 1) {
       std::cout << (&run == &options.runs.front() ? "" : "\n") << run << ":\n";
     }
-    exit_code = FirstOf(exit_code, ReplayOne(run, options));
+    evidence.parts.push_back(ReplayOne(run, options));
   }
-  return exit_code;
+  return ExitCodeOf(std::move(evidence));
 }
 
 }  // namespace

@@ -151,12 +151,12 @@ absl::StatusOr<std::string> ReportInFormat(std::vector<report::ReportedRun> made
 int WriteReport(const std::string& text, const ReportOptions& options) {
   if (options.out == "-") {
     std::cout << text;
-    return kNothingFound;
+    return kDone;
   }
   const auto status = WriteFile(options.out, text);
   if (!status.ok()) return RefuseInput(status);
   LogInfo("wrote " + options.out + ", " + WithCommas(text.size() / 1024) + " KiB");
-  return kNothingFound;
+  return kDone;
 }
 
 int ReportRuns(const ReportOptions& options) {
@@ -175,20 +175,20 @@ int ReportRuns(const ReportOptions& options) {
       if (!one->remark.empty()) LogInfo(run.name + ": " + one->remark);
       one->run.label = without_defect ? "without the defect" : run.name;
       made.push_back(*std::move(one));
-      return kNothingFound;
+      return kDone;
     };
     for (const NamedRun& run : runs) {
-      if (const int code = add(run, false); code != kNothingFound) return code;
+      if (const int code = add(run, false); code != kDone) return code;
     }
     if (options.without_defect) {
-      if (const int code = add(runs.front(), true); code != kNothingFound) return code;
+      if (const int code = add(runs.front(), true); code != kDone) return code;
       made.front().run.label = "with the defect";
     }
     // Scripts rely on this exit code to notice that a trace is out of date.
     const bool differs = std::ranges::any_of(made, [](const auto& one) { return one.is_outdated; });
     const auto text = ReportInFormat(std::move(made), options);
     if (!text.ok()) return RefuseInput(text.status());
-    return FirstOf(WriteReport(*text, options), differs ? kBadInput : kNothingFound);
+    return ExitCodeOf({.refused = differs ? 1U : 0U, .parts = {WriteReport(*text, options)}});
   };
   // One child makes both runs.
   const bool second_has_limits = runs.back().source->check().limits.has_value();
@@ -208,8 +208,7 @@ int ReportHunt(const ReportOptions& options) {
   const std::string text = HuntPage(
       *merged, folders->size() == 1 ? ReadProgress(folders->front()) : std::vector<HuntState>(),
       title, folder, internal::VerdictOn(*merged));
-  const int written = WriteReport(text, options);
-  return FirstOf(written, merged->damaged.empty() ? kNothingFound : kBadInput);
+  return ExitCodeOf({.refused = merged->damaged.size(), .parts = {WriteReport(text, options)}});
 }
 
 }  // namespace
@@ -220,9 +219,11 @@ CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
                    "A run seed, a trace or a scenario, compressed (.gz, .zst) or not; or two, to "
                    "be shown side by side; or the directory of a hunt or of its shards; or the "
                    "record directories of a cluster. - is standard input");
-  command.Add("-o,--out", options->out,
-              "The file to write; - is standard output. The extension .html, .svg, .mmd or .json "
-              "chooses the format. Default: report.html; other formats are printed");
+  command
+      .Add("-o,--out", options->out,
+           "The file to write; - is standard output. The extension .html, .svg, .mmd or .json "
+           "chooses the format. Default: report.html; other formats are printed")
+      .IsOutput();
   command
       .Add("--format", options->format,
            "html: a self-contained page; svg: the diagram alone; mermaid: a sequence diagram; "

@@ -5,12 +5,11 @@
 #include <iostream>
 #include <set>
 
-#include "absl/strings/str_join.h"
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/json.h"
+#include "stampede/hunt/files/json_text.h"
 #include "stampede/replay/regression/stored_check.h"
-#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 namespace {
@@ -137,20 +136,14 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
 }
 
 // Why it means nothing that the finding's run passes now; "" if it does mean something.
-std::string DoubtAbout(const RecordedFinding& finding, const RunOutcome& now,
-                       const ChosenRuns& chosen, const RerunOptions& options) {
-  if (const auto undeclared = internal::CaveatsOfUndeclared(now.notes); !undeclared.empty())
-    return undeclared.back().text + "\n  " + absl::StrJoin(undeclared.back().advice, "\n  ");
+std::string DoubtAbout(const RecordedFinding& finding, const ChosenRuns& chosen,
+                       const RerunOptions& options) {
   if (!finding.outcome->violation.has_value()) return "";
   const internal::StoredCheck check =
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);
   const std::string off = WhyCheckIsOff(*chosen.protocol, check, children.enforced());
   if (!off.empty()) return "A finding is stale. " + off;
-  if (check.invariant == "durable-term" && now.notes.Has(internal::CaveatKind::kUnclearTerm)) {
-    return "durable-term cannot tell the term of some messages. Report a term before sending in "
-           "it, or put `term` in the body.";
-  }
   const std::string older = DoubtAboutLimit(check, children.enforced());
   return older.empty() ? "" : "An earlier version stored a finding. " + older;
 }
@@ -162,6 +155,19 @@ struct Repeated {
   std::vector<std::uint64_t> undecided;         // run seeds
   std::vector<std::string> stories;             // see RepeatStories()
   std::set<std::string> doubts;                 // why some of those are undecided
+
+  // Returns whether one of the caveats speaks against a pass.
+  bool AddDoubts(const std::vector<internal::Caveat>& caveats, const std::string& prefix = "") {
+    bool has_doubt = false;
+    for (const internal::Caveat& caveat : caveats) {
+      if (caveat.is_harmless()) continue;
+      has_doubt = true;
+      std::string text = prefix + caveat.text;
+      for (const std::string& line : caveat.advice) text += "\n  " + line;
+      doubts.insert(std::move(text));
+    }
+    return has_doubt;
+  }
 };
 
 absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& chosen,
@@ -187,12 +193,13 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
       repeated.failing.push_back({finding.run, std::move(made->outcome)});
     } else {
       const std::string doubt = has_same_start
-                                    ? DoubtAbout(finding, made->outcome, chosen, options)
+                                    ? DoubtAbout(finding, chosen, options)
                                     : OneLine(chosen.start) +
                                           " no longer gives the start that the hunt had, so these "
                                           "are other runs. Restore it, or hunt again.";
       if (!doubt.empty()) repeated.doubts.insert(doubt);
-      if (!doubt.empty() || made->outcome.undecided) repeated.undecided.push_back(finding.run_seed);
+      if (repeated.AddDoubts(internal::EvidenceOf(made->outcome).caveats) || !doubt.empty())
+        repeated.undecided.push_back(finding.run_seed);
     }
     line.Update([&](auto) {
       return WithCommas(repeated.runs) + " of " + WithCommas(findings.size()) + " runs, " +
@@ -203,20 +210,31 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
   return repeated;
 }
 
-// Whether the stored run, or one near it, still has its violation.
-bool StillShowsItsBug(const internal::RunSource& source, const ChildOptions& children) {
-  const auto called = children.For(source.check().limits).executor().Call([&] {
-    const auto made = source.Make({});
-    if (!made.ok()) return "";
-    const std::optional<Violation>& violation = made->outcome.violation;
-    const bool fails =
-        violation.has_value()
-            ? internal::WithoutData(violation->invariant) ==
-                  internal::WithoutData(source.check().invariant)
-            : source.Recheck(*made, internal::SearchChoice::Depth::kNear).failing.has_value();
-    return fails ? "fails" : "";
+// What a stored run, and the search near it, say about the code now.
+struct StoryResult {
+  bool fails = false;
+  std::vector<internal::Caveat> caveats;
+  STAMPEDE_FIELDS(StoryResult, fails, caveats)
+};
+
+absl::StatusOr<StoryResult> RepeatStory(const std::string& file, const ChildOptions& children,
+                                        const ProtocolRegistry& protocols) {
+  const auto source = ReadRunFile(file, protocols);
+  if (!source.ok()) return source.status();
+  const auto repeat = [&story = **source]() -> absl::StatusOr<StoryResult> {
+    auto made = story.Make({});
+    if (!made.ok()) return made.status();
+    // Like a seed, a trace is moved by most fixes. That is no reason for doubt.
+    if (story.kind() == internal::RunSource::Kind::kScenario)
+      made->evidence.Add(EvidenceOf(story.Recheck(*made, internal::SearchChoice::Depth::kNear)));
+    return StoryResult{made->evidence.violations > 0, made->evidence.caveats};
+  };
+  const auto called = children.For((*source)->check().limits).executor().Call([&] {
+    return internal::ResultText(repeat());
   });
-  return called.ok() && !called->value.empty();
+  if (!called.ok()) return called.status();
+  if (called->death.has_value()) return StoryResult{true, {}};
+  return internal::ReadResult<StoryResult>(called->value);
 }
 
 // An edit moves a seed off its bug more easily than a scenario or a trace. Adds the commands that
@@ -227,30 +245,36 @@ void RepeatStories(const HuntSummary& summary, const RerunOptions& options,
     if (each.folder.empty() || !each.report.has_value() || ListenForInterrupts()) continue;
     const bool is_trace = each.report->scenario.empty();
     const std::string file = each.folder + "/" + kStoryName + (is_trace ? ".trace.jsonl" : ".json");
-    const auto source = ReadRunFile(file, context.protocols);
-    if (source.ok() && StillShowsItsBug(**source, options.children)) {
+    // A trace that was too long to keep is only the run of its seed, which has been repeated.
+    if (std::error_code unknown; is_trace && !std::filesystem::exists(file, unknown)) continue;
+    const auto story = RepeatStory(file, options.children, context.protocols);
+    if (!story.ok()) {
+      repeated.doubts.insert(OneLine(file) + " is stale. " + std::string(story.status().message()));
+    } else if (story->fails) {
       repeated.stories.push_back(
           context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));
-    } else if (!is_trace && (!source.ok() || (*source)->scenario() != nullptr)) {
-      const std::string stale =
-          source.ok() ? internal::UnknownNamesOf((*source)->protocol(), *(*source)->scenario())
-                      : std::string(source.status().message());
-      if (!stale.empty()) repeated.doubts.insert(OneLine(file) + " is stale. " + stale);
+    } else {
+      repeated.AddDoubts(story->caveats, OneLine(file) + ": ");
     }
   }
 }
 
-std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
+std::string ShowRepeated(const Repeated& repeated, std::size_t all,
+                         const internal::Verdict& verdict) {
   std::string doubts;
   for (const std::string& doubt : repeated.doubts) doubts += "  " + doubt + "\n";
   if (all == 0)
-    return "No run of this hunt has violated an invariant, so there is none to repeat.\n" + doubts;
+    return "No run of this hunt has violated an invariant, so there is none to repeat, and nothing "
+           "was checked.\n" +
+           doubts;
   const std::size_t failing = repeated.failing.size();
   std::string text = WithCommas(failing) + " of " + WithCommas(repeated.runs) +
                      (failing == 1 ? " still fails.\n" : " still fail.\n");
   if (repeated.runs < all)
     text +=
         "Interrupted: " + Counted(all - repeated.runs, "run was", "runs were") + " not repeated.\n";
+  else if (ListenForInterrupts())
+    text += "Interrupted.\n";
   if (!repeated.undecided.empty()) {
     text += Counted(repeated.undecided.size(), "run is", "runs are") +
             " undecided, such as run seed " + std::to_string(repeated.undecided[0]) + ".\n";
@@ -258,7 +282,7 @@ std::string ShowRepeated(const Repeated& repeated, std::size_t all) {
   text += doubts;
   for (const std::string& command : repeated.stories)
     text += "But a stored run of the hunt still fails: " + command + "\n";
-  if (failing > 0 || !repeated.undecided.empty() || !repeated.stories.empty()) return text;
+  if (!verdict.passed()) return text;
   return text +
          "That does not prove the fix: an edit can move a seed off its bug. Only a new hunt "
          "decides.\n";
@@ -298,14 +322,13 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
   if (repeated->runs > 0 && repeated->failing.empty() && options.defect.empty())
     RepeatStories(*merged, options, context, *repeated);
 
-  int exit_code =
-      repeated->failing.empty() && repeated->stories.empty() ? kNothingFound : kViolationFound;
   for (const std::string& unread : merged->unread) LogError("not read: " + unread);
-  if (!merged->damaged.empty() || !merged->unread.empty())
-    exit_code = FirstOf(exit_code, kBadInput);
-  if (!repeated->undecided.empty() || !repeated->doubts.empty())
-    exit_code = FirstOf(exit_code, kUndecided);
-  if (repeated->runs < merged->findings.size()) exit_code = FirstOf(exit_code, kWasInterrupted);
+  internal::Evidence evidence{.checked = repeated->runs,
+                              .violations = repeated->failing.size() + repeated->stories.size(),
+                              .refused = merged->damaged.size() + merged->unread.size(),
+                              .undecided = repeated->doubts.size(),
+                              .not_run = merged->findings.size() - repeated->runs,
+                              .interrupted = ListenForInterrupts()};
 
   const ShrinkLimits limits{.runs = options.shrink_runs.value_or(ShrinkLimits().runs)};
   const ChildOptions children = options.children.For(repeated->limits_of_first);
@@ -321,9 +344,10 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
                           : JsonLine(Json{{"finding", FindingToJson(*report)}}))
                 << "\n";
     } else if (!absl::IsCancelled(report.status())) {
-      exit_code = FirstOf(exit_code, ReportFailure(report.status()));
+      evidence.parts.push_back(ReportFailure(report.status()));
     }
   }
+  const internal::Verdict verdict = internal::Decide(std::move(evidence));
   const auto overview = internal::OverviewOf(repeated->failing, *chosen->runs);
   const auto old_failing = static_cast<std::uint64_t>(std::ranges::count_if(
       repeated->failing, [&](const Finding& one) { return of_rows.old_runs.contains(one.run); }));
@@ -335,9 +359,9 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
                 << " more, and did not store them.\n";
   }
   if (human) {
-    std::cout << ShowRepeated(*repeated, merged->findings.size())
+    std::cout << ShowRepeated(*repeated, merged->findings.size(), verdict)
               << ShowOverview(overview, reporter.CommandFor("replay", "SEED --shrunk"));
-    return exit_code;
+    return verdict.code;
   }
   Json json = {{"runs", repeated->runs},
                {"failing", Json::array()},
@@ -348,11 +372,11 @@ int Rerun(const RerunOptions& options, const CommandContext& context) {
                {"undecided", repeated->undecided.size()},
                {"why_undecided", repeated->doubts},
                {"overview", ToJson(overview)},
-               {"exit_code", exit_code}};
+               {"exit_code", verdict.code}};
   for (const Finding& finding : repeated->failing)
     json["failing"].push_back(std::to_string(finding.outcome.seed));
   std::cout << JsonLine(Json{{"rerun", json}}) << "\n";
-  return exit_code;
+  return verdict.code;
 }
 
 }  // namespace

@@ -10,7 +10,6 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
-#include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/process/debuggers.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/replay/regression/regression.h"
@@ -121,8 +120,11 @@ void ShowWarnings(const ScenarioFileResult& result) {
 // `hunted` has, for each violation that only a short hunt has found, the file that showed it first.
 void ShowFailure(const ScenarioFileResult& result, const Style& style,
                  std::map<std::string, std::string>& hunted) {
-  std::cout << style.red << style.bold << (result.stale ? "STALE " : "FAIL  ") << style.plain
-            << result.file << "\n";
+  std::cout << style.red << style.bold
+            << (result.stale       ? "STALE "
+                : result.undecided ? "UNDECIDED "
+                                   : "FAIL  ")
+            << style.plain << result.file << "\n";
   if (const std::string& violation = result.found_by_hunt;
       !violation.empty() && !hunted.emplace(violation, result.file).second) {
     std::cout << "      Only its short hunt violates " << violation << ", as for "
@@ -138,7 +140,7 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
             << "\n";
   if (!result.replay_command.empty())
     std::cout << "      Replay: " << result.replay_command << "\n";
-  if (!result.found_by_hunt.empty())
+  if (!result.found_by_hunt.empty() || (result.undecided && !result.replay_command.empty()))
     std::cout
         << "      While another bug is open, pass a --baseline that has it, or --search near.\n";
   ShowWarnings(result);
@@ -232,17 +234,16 @@ int RunScenarios(const ScenarioOptions& options, const CommandContext& context) 
   } else {
     ShowResults(results, options.verbose);
   }
-  internal::Evidence evidence = internal::EvidenceOf(results);
-  for (const std::string& unread : list->unread) {
-    evidence.caveats.push_back({RefuseInput(absl::InvalidArgumentError(unread)), "unread", unread});
-  }
+  internal::Evidence evidence{.refused = list->unread.size()};
+  for (const std::string& unread : list->unread) LogError(unread);
+  for (const ScenarioFileResult& result : results) evidence.Add(result.evidence());
   if (*baseline != nullptr) {
     for (const internal::Caveat& caveat : (*baseline)->Caveats()) {
-      (caveat.code == kNothingFound ? LogInfo : LogError)(caveat.text);
+      (caveat.is_harmless() ? LogInfo : LogError)(caveat.text);
       evidence.caveats.push_back(caveat);
     }
   }
-  return internal::Decide(std::move(evidence)).code;
+  return ExitCodeOf(std::move(evidence));
 }
 
 }  // namespace

@@ -97,7 +97,7 @@ int SaveTest(scenario::Scenario test, const ProtocolDriver& protocol,
         << " actions may miss its bug after an edit. To shrink it further, save it again with "
            "a larger --shrink-runs.\n";
   }
-  return kNothingFound;
+  return kDone;
 }
 
 absl::Status CheckShrinkOptions(ShrinkCommandOptions& options) {
@@ -167,7 +167,7 @@ int WriteShrunk(const ShrunkText& shrunk, const NamedRun& run, const std::string
   } else if (const auto status = WriteFile(output, shrunk.file); !status.ok()) {
     return RefuseInput(status);
   }
-  return kViolationFound;
+  return ExitCodeOf({.violations = 1});
 }
 
 // Shrinks one run and returns an exit code. `variants` executes the candidate runs. `handover` may
@@ -216,7 +216,7 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
     const std::string mismatch =
         ReplayMismatch(recorded, report.ok() ? report->before : RunOutcome());
     if (!mismatch.empty()) LogError(mismatch + ", which `replay --trace` writes");
-    if (!mismatch.empty() && !report.ok()) return kNondeterminism;
+    if (!mismatch.empty() && !report.ok()) return ExitCodeOf({.contradictions = 1});
   }
   if (!report.ok()) return RefuseInput(report.status(), where);
   const ShrunkText shrunk = TextOf(*report, protocol, run);
@@ -225,8 +225,7 @@ int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOp
   const auto test = ParseScenario(shrunk.file, protocol.vocabulary());
   if (!test.ok()) return RefuseInput(test.status());
   if (test->finding.has_value()) return SaveTest(*test, protocol, options);
-  LogError("the shrunk run did not fail again, so no test was saved");
-  return kNondeterminism;
+  return ReportFailure("the shrunk run did not fail again, so no test was saved");
 }
 
 // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A run
@@ -272,11 +271,10 @@ int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkComman
     ProgressLine().Clear();
     const auto best = internal::ReadResult<ShrunkText>(handover.Best().value_or(""));
     if (best.ok()) *so_far = *best;
-    return kWasInterrupted;
+    return ExitCodeOf({.interrupted = true});
   }
   if (!called->death.has_value()) return PrintCalled(called->value);
-  LogError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
-  return kNondeterminism;
+  return ReportFailure("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
 }
 
 // After an interrupt, keeps the shortest scenario so far.
@@ -302,16 +300,17 @@ int ShrinkAndKeep(const NamedRun& run, const std::string& output,
 
 int ShrinkRuns(const ShrinkCommandOptions& options) {
   const std::atomic<bool>& interrupted = ListenForInterrupts();
-  int exit_code = kNothingFound;
+  internal::Evidence evidence;
   for (std::size_t i = 0; i < options.runs.size(); ++i) {
-    if (i > 0 && interrupted) return FirstOf(exit_code, kWasInterrupted);
+    evidence.interrupted = i > 0 && interrupted;
+    if (evidence.interrupted) break;
     const std::string& output = options.outputs[i];
     const auto run = options.Read(options.runs[i]);
     const int code = run.ok() ? ShrinkAndKeep(*run, output, options)
                               : RefuseInput(run.status(), options.runs[i]);
-    exit_code = FirstOf(exit_code, code);
+    evidence.parts.push_back(code);
   }
-  return exit_code;
+  return ExitCodeOf(std::move(evidence));
 }
 
 CommandWork ShrinkWork(const std::shared_ptr<ShrinkCommandOptions>& options) {
@@ -327,9 +326,11 @@ CommandWork ShrinkCommand(Subcommand& command, const CommandContext& context) {
   options->AddRuns(command,
                    "Run seeds, traces or scenarios, compressed (.gz, .zst) or not; or the record "
                    "directories of a cluster. - is standard input");
-  command.Add("-o,--out", options->out,
-              "The scenario file to write, or a directory for NAME.shrunk.json. Default: print the "
-              "scenario; with several runs, write each next to its input");
+  command
+      .Add("-o,--out", options->out,
+           "The scenario file to write, or a directory for NAME.shrunk.json. Default: print the "
+           "scenario; with several runs, write each next to its input")
+      .IsOutput();
   command.Add("--for,--timeout,--shrink-for", options->time,
               "Stop after this time for each run and keep the shortest scenario found. Default: a "
               "number of events, so that a busy machine gives the same scenario");

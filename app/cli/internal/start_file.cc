@@ -41,9 +41,8 @@ void BeginInOldestVersion(scenario::Scenario& recorded) {
 struct PlayedStart {
   std::string scenario;
   std::string remark;
-  std::string stale;
-  std::string late_violation;
-  STAMPEDE_FIELDS(PlayedStart, scenario, remark, stale, late_violation)
+  std::vector<internal::Caveat> caveats;
+  STAMPEDE_FIELDS(PlayedStart, scenario, remark, caveats)
 };
 
 absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
@@ -56,21 +55,29 @@ absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
     return absl::InvalidArgumentError(
         absl::StrCat(whole->made.remark, " ", start.status().message()));
   if (!start.ok()) return start.status();
+  PlayedStart played{WriteScenario(*start, source.protocol().vocabulary(), ""), whole->made.remark,
+                     whole->doubts};
   // The runs leave the file before its faults heal, so they may miss what it shows after that.
-  std::optional<Violation> violation = whole->made.outcome.violation;
-  if (!violation.has_value() && whole->scenario.tries_ending) {  // it may fail in that ending
-    violation = internal::RunAttempt(source.protocol(), whole->scenario)
-                    .value_or(internal::Attempt())
-                    .result.run.violation;
+  RunOutcome run = whole->made.outcome;
+  if (run.violation.has_value() && IsFatal(run.violation->invariant)) return played;
+  scenario::Scenario chosen = whole->scenario;
+  chosen.defect = start->defect;
+  chosen.disable = start->disable;
+  chosen.guarantees = start->guarantees;
+  // A file without a violation may have one in its ending, and the options may remove one.
+  if ((!run.violation.has_value() && chosen.tries_ending) || !(chosen == whole->scenario))
+    run = internal::RunAttempt(source.protocol(), chosen).value_or(internal::Attempt()).result.run;
+  if (!run.violation.has_value()) {
+    for (internal::Caveat& doubt : internal::DoubtsOf(run.notes))
+      played.caveats.push_back(std::move(doubt));
+  } else if (!source.protocol()
+                  .RunScenario(*start, false, {})
+                  .value_or(ScenarioResult())
+                  .run.violation.has_value()) {
+    played.caveats.push_back(
+        MakeCaveat(internal::CaveatKind::kFailingStart, {run.violation->invariant}));
   }
-  const bool is_late = violation.has_value() && !IsFatal(violation->invariant) &&
-                       choices.defect.empty() && choices.disable.empty() &&
-                       !source.protocol()
-                            .RunScenario(*start, false, {})
-                            .value_or(ScenarioResult())
-                            .run.violation.has_value();
-  return PlayedStart{WriteScenario(*start, source.protocol().vocabulary(), ""), whole->made.remark,
-                     whole->stale, is_late ? violation->invariant : ""};
+  return played;
 }
 
 std::vector<std::string> NotesOn(const scenario::Scenario& start) {
@@ -109,14 +116,9 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   if (!runs.ok()) return runs.status();
   std::vector<std::string> notes = NotesOn(*start);
   if (!played->remark.empty()) notes.push_back(paths[0] + ": " + played->remark);
-  std::vector<internal::Caveat> caveats;
-  if (!played->stale.empty())
-    caveats.push_back(MakeCaveat(internal::CaveatKind::kStale, {played->stale}));
-  if (!played->late_violation.empty())
-    caveats.push_back(MakeCaveat(internal::CaveatKind::kFailingStart, {played->late_violation}));
   return StartFile{
       *std::move(runs), start->defect,      std::to_string(SubKey(0, played->scenario)),
-      std::move(notes), (*source)->check(), std::move(caveats)};
+      std::move(notes), (*source)->check(), played->caveats};
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "stampede/core/internal/inherited_state.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/files.h"
@@ -104,7 +105,7 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
                        " runs with the defect " + options.choices.defect};
   }
   // A run that does not repeat, or a defect of ours, shows nothing about the invariants.
-  if (hunt->exit_code != kViolationFound) return {false, ShowHunt(hunt)};
+  if (hunt->exit_code != Decide({.violations = 1}).code) return {false, ShowHunt(hunt)};
   const auto runs = protocol.Open(options.choices);
   if (!runs.ok()) return {false, std::string(runs.status().message())};
   std::string needless;
@@ -133,6 +134,7 @@ TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options) 
   if (auto status = ApplyEnvironment(options); !status.ok()) {
     return {false, std::string(status.message())};
   }
+  ResetInheritedState();
   static const std::atomic<bool> never = false;
   const HuntPlan plan{.seed = options.seed,
                       .runs = options.runs,
@@ -156,6 +158,7 @@ TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptio
 
 TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path,
                               const std::string& test) {
+  ResetInheritedState();
   ProtocolRegistry protocols;
   const std::string name(protocol->name());
   protocols.Add(std::move(protocol));
@@ -177,7 +180,7 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
                                         .front();
   for (const std::string& text : result.warnings) std::cout << "warning: " << text << "\n";
   const auto idle = result.explains_idle ? std::vector<std::string>() : result.idle;
-  if (Decide(EvidenceOf(std::span(&result, 1))).passed()) {
+  if (result.passed()) {
     for (const std::string& text : result.not_checked) std::cout << text << "\n";
     for (const std::string& step : idle) std::cout << "had no effect: " << step << "\n";
     std::filesystem::remove(trace_file, error);
@@ -213,6 +216,7 @@ std::vector<ScenarioCase> ScenariosBelow(const std::string& folder) {
     return {{"NoScenarioFiles", folder}};
   }
   std::vector<ScenarioCase> cases;
+  if (!files->unread.empty()) cases.push_back({"UnreadableDirectory", folder});
   std::set<std::string> taken;
   for (const std::string& file : files->files) {
     std::string name;

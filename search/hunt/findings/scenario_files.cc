@@ -48,8 +48,9 @@ std::vector<std::string> NotChecked(const ProtocolDriver& protocol, const Scenar
 }
 
 // A run that ends in the violation that its file expects has shown what was asked.
-Guarantees UndeclaredIn(const RunOutcome& run) {
-  return run.violation.has_value() ? Guarantees() : run.undeclared();
+std::vector<internal::Caveat> DoubtsIn(const RunOutcome& run) {
+  return run.violation.has_value() ? std::vector<internal::Caveat>()
+                                   : internal::DoubtsOf(run.notes);
 }
 
 // Flexible scenarios and saved findings may skip steps.
@@ -79,7 +80,7 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
     for (const bool without_defect : {false, true}) {
       if (without_defect && !other.passes_without_defect) break;
       const auto ran = internal::RunAttempt(protocol, other, without_defect, outputs);
-      if (!ran.ok() || !UndeclaredIn(ran->result.run).empty() ||
+      if (!ran.ok() || !DoubtsIn(ran->result.run).empty() ||
           !Disagreement(without_defect ? scenario::Expectation() : other.expect, ran->result)
                .empty()) {
         scenario = std::move(other);
@@ -158,30 +159,32 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   return attempt;
 }
 
-// Makes a result that has passed so far undecided, if the notes have an undeclared violation.
-void AddUndeclared(const internal::RunNotes& notes, ScenarioFileResult& result) {
+// Makes a result that has passed so far undecided, if there are `doubts`.
+void AddDoubts(const std::vector<internal::Caveat>& doubts, ScenarioFileResult& result) {
   if (!result.passed()) return;
-  for (const internal::Caveat& caveat : internal::CaveatsOfUndeclared(notes)) {
+  for (const internal::Caveat& caveat : doubts) {
     result.undecided = true;
     result.failure += (result.failure.empty() ? "" : " ") + caveat.text;
     result.explanation.insert(result.explanation.end(), caveat.advice.begin(), caveat.advice.end());
   }
 }
 
-// The same for a run of `scenario`, which is explained as if the guarantee were declared.
-void AddUndeclared(const ProtocolDriver& protocol, scenario::Scenario scenario, bool without_defect,
-                   const RunOutcome& run, const ScenarioTrace& trace, ScenarioFileResult& result) {
-  if (!result.passed() || UndeclaredIn(run).empty()) return;
-  scenario.guarantees = scenario.guarantees.With({run.undeclared()});
-  const RunOutcome declared =
-      protocol.RunScenario(scenario, without_defect, {}).value_or(ScenarioResult()).run;
-  if (declared.violation.has_value()) {
-    result.explanation = Explain(protocol, scenario, without_defect, declared, trace.whole);
-    result.explanation.insert(result.explanation.begin(),
-                              internal::HeadlineOf(*declared.violation));
+// The same for a run of `scenario`. An undeclared guarantee is explained as if it were declared.
+void AddDoubts(const ProtocolDriver& protocol, scenario::Scenario scenario, bool without_defect,
+               const RunOutcome& run, const ScenarioTrace& trace, ScenarioFileResult& result) {
+  if (!result.passed() || DoubtsIn(run).empty()) return;
+  if (!run.undeclared().empty()) {
+    scenario.guarantees = scenario.guarantees.With({run.undeclared()});
+    const RunOutcome declared =
+        protocol.RunScenario(scenario, without_defect, {}).value_or(ScenarioResult()).run;
+    if (declared.violation.has_value()) {
+      result.explanation = Explain(protocol, scenario, without_defect, declared, trace.whole);
+      result.explanation.insert(result.explanation.begin(),
+                                internal::HeadlineOf(*declared.violation));
+    }
   }
   if (without_defect) result.variant = "without its defect";
-  AddUndeclared(run.notes, result);
+  AddDoubts(DoubtsIn(run), result);
 }
 
 // Adds what the search has found to `result`, which holds the verdict on the run `ran`.
@@ -194,10 +197,6 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
   if (!rechecked.failing_run.empty()) result.replay_command = command(rechecked.failing_run);
   if (rechecked.is_of_hunt && ran.run.violation.has_value())
     result.found_by_hunt = internal::NameOfKind(*ran.run.violation);
-  for (const auto& [violation, run] : rechecked.others) {
-    result.warnings.push_back("A run of the search violates " + violation +
-                              ", which may be another bug. Replay it: " + command(run));
-  }
   for (const auto& [signature, runs] : rechecked.old) {
     result.warnings.push_back("Old failure, which the baseline has too, in " +
                               Counted(runs, "run", "runs") + " of the search: " + signature);
@@ -205,11 +204,12 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
   for (const std::string& text : {rechecked.warning, rechecked.doubt}) {
     if (!text.empty()) result.warnings.push_back(text);
   }
-  if (result.passed() && !rechecked.undeclared_run.empty())
-    result.replay_command = command(rechecked.undeclared_run);
-  AddUndeclared(rechecked.undeclared, result);
-  if (rechecked.stale.empty()) return;
-  if (ran.run.violation.has_value() || !ran.stuck.empty()) {
+  if (rechecked.stale.empty()) {
+    const std::string& run =
+        rechecked.others.empty() ? rechecked.doubtful_run : rechecked.others.begin()->second;
+    if (result.passed() && !run.empty()) result.replay_command = command(run);
+    AddDoubts(EvidenceOf(rechecked).caveats, result);
+  } else if (ran.run.violation.has_value() || !ran.stuck.empty()) {
     result.warnings.push_back("The file is stale. " + rechecked.stale);
   } else {
     result.stale = result.undecided = true;
@@ -290,13 +290,13 @@ absl::Status RunText(const std::string& text, const ProtocolRegistry& protocols,
   ScenarioResult& ran = attempt->result;
   if (auto status = CheckExpectedName(protocol, *scenario, ran.run); !status.ok()) return status;
   ineffective.AddRun(ran);
-  AddUndeclared(protocol, *scenario, false, ran.run, trace, result);
+  AddDoubts(protocol, *scenario, false, ran.run, trace, result);
   AddSearch(rechecked, ran, trace, result);
   if (result.passed()) result.not_checked = NotChecked(protocol, ran);
   if (scenario->passes_without_defect && result.passed()) {
     const auto without = RunAndJudge(protocol, *scenario, true, trace, result, traced);
     if (!without.ok()) return without.status();
-    AddUndeclared(protocol, *scenario, true, without->result.run, trace, result);
+    AddDoubts(protocol, *scenario, true, without->result.run, trace, result);
     // A step may be there for that run alone.
     ineffective.AddRun(without->result);
     std::erase_if(ran.idle, [&](std::size_t step) {
@@ -471,9 +471,16 @@ std::vector<ScenarioFileResult> RunScenarioFilesInChildren(const std::vector<std
   return results;
 }
 
+internal::Evidence ScenarioFileResult::evidence() const {
+  if (!error.empty()) return {.refused = 1};
+  if (undecided) return {.checked = 1, .undecided = 1};
+  return {.checked = 1, .violations = failure.empty() ? 0U : 1U};
+}
+
 void WriteAsJson(const std::vector<ScenarioFileResult>& results, std::ostream& out) {
   for (const ScenarioFileResult& result : results) {
     Json json = {{"file", result.file}, {"title", result.title}, {"passed", result.passed()}};
+    json["result"] = std::string(EnumName(Decide(result.evidence()).result()));
     if (!result.expected_violation.empty()) json["expected_violation"] = result.expected_violation;
     if (!result.error.empty()) json["error"] = result.error;
     if (!result.failure.empty()) json["failure"] = result.failure;

@@ -14,6 +14,7 @@
 #include "stampede/hunt/findings/last_events.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/internal/verdict.h"
 
 namespace stampede {
 
@@ -31,7 +32,7 @@ struct ScenarioFileResult {
   std::string updated;      // the file's text with the actual check results; empty: no change
   std::uint64_t steps = 0;  // the number of steps that nodes took
   std::chrono::duration<double> seconds{};
-  bool undecided = false;                // `failure` says that a check gave up
+  bool undecided = false;                // `failure` says why
   std::vector<std::string> not_checked;  // what the run left out, though it passed
   bool stale = false;                    // the file no longer fits the code. It is `undecided` too
   std::uint64_t runs = 0;                // of the file and its search
@@ -53,7 +54,8 @@ struct ScenarioFileResult {
   const std::vector<std::string>& shown_events() const {
     return explanation.empty() ? last_events.lines() : explanation;
   }
-  bool passed() const { return error.empty() && failure.empty(); }
+  internal::Evidence evidence() const;
+  bool passed() const { return internal::Decide(evidence()).passed(); }
 };
 
 // How often a scenario is run, and what to record of its run.

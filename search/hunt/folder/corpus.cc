@@ -110,8 +110,7 @@ absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
     }
     verdict.idle = result->idle.size() + result->not_reached.size();
     verdict.stale = rechecked.stale;
-    for (const internal::RunNotes& notes : {result->run.notes, rechecked.undeclared}) {
-      const auto caveats = internal::CaveatsOfUndeclared(notes);
+    for (const auto& caveats : {DoubtsOf(result->run.notes), EvidenceOf(rechecked).caveats}) {
       if (verdict.violation.empty() && !caveats.empty()) verdict.stale = caveats[0].text;
     }
     verdict.doubt = rechecked.doubt.empty() ? scenario.remark.value : rechecked.doubt;

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "absl/cleanup/cleanup.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 
@@ -221,9 +222,16 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(
     ++known;
   }
   const std::string text = JsonText(ToJson(group));
-  for (std::string* file : {&report.trace_file, &report.scenario_file, &report.page_file}) {
+  const auto files = {&report.trace_file, &report.scenario_file, &report.page_file};
+  for (std::string* file : files) {
     if (!file->empty()) *file = place + "/" + fs::path(*file).filename().string();
   }
+  // A printed command must name only files that exist.
+  auto without_files = absl::MakeCleanup([&] {
+    for (std::string* file : files) file->clear();
+    report.shrink_command = report.shrunk_command = report.save_command = "";
+    if (add_commands) add_commands(report);
+  });
   if (add_commands) add_commands(report);
   if (group.run != report.run.value_or(0)) {  // the existing report is shorter and stays
     std::error_code error;
@@ -240,6 +248,7 @@ absl::StatusOr<RecordedGroup> HuntFolder::KeepStory(
     if (status.ok()) status = internal::SyncFolder(groups);
     if (!status.ok()) return status;
   }
+  std::move(without_files).Cancel();
   groups_[group.id] = group;
   return group;
 }

@@ -128,6 +128,31 @@ absl::Status PutInPlace(const HuntSummary& merged, const std::string& draft,
   return internal::SyncFolder(path);
 }
 
+// Names a condition of the verdict in which the directory differs from those merged so far, if any.
+std::string OtherCondition(const HuntFolderContents& there, const HuntSummary& here) {
+  // The id of a hunt's build ends with those of its start and its baseline.
+  const auto start = [](const std::string& build) {
+    const std::size_t at = std::min(build.find("scenario-"), build.size());
+    return build.substr(at, build.find("baseline-", at) - at);
+  };
+  const auto has_baseline = [](const std::string& build) {
+    return build.find("baseline-") != std::string::npos;
+  };
+  if (start(there.hunt.build) != start(here.hunt.build))
+    return "the file that they start from has changed";
+  if (has_baseline(there.hunt.build) != has_baseline(here.hunt.build))
+    return "only one of them has --baseline";
+  if (there.hunt.node_options != here.hunt.node_options) return "their Maelstrom options differ";
+  const auto& ours = here.state.conditions;
+  const auto& theirs = there.state.conditions;
+  if (!ours.has_value() || !theirs.has_value()) return "";  // killed before it stored them
+  if (ours->expects_finding != theirs->expects_finding)
+    return "only one of them has --expect-finding";
+  if (ours->allow_undecided == theirs->allow_undecided) return "";
+  return "--allow-undecided is " + theirs->allow_undecided + " there and " + ours->allow_undecided +
+         " here";
+}
+
 bool HasEnd(const RunRange& runs) {
   return runs.to != ~std::uint64_t{0};
 }
@@ -167,7 +192,9 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
     there.runs = merged_.hunt.runs;
     there.shard = merged_.hunt.shard;
     there.repeat_every = merged_.hunt.repeat_every;
-    if (const std::string difference = DifferenceOf(there, merged_.hunt); !difference.empty()) {
+    std::string difference = DifferenceOf(there, merged_.hunt);
+    if (difference.empty()) difference = OtherCondition(contents, merged_);
+    if (!difference.empty()) {
       return absl::InvalidArgumentError(contents.path + " belongs to a different hunt than " +
                                         first_folder_ + ": " + difference);
     }
@@ -180,7 +207,8 @@ absl::Status HuntMerger::Add(HuntFolderContents contents) {
   }
   merged_.damaged.insert(merged_.damaged.end(), contents.damage.begin(), contents.damage.end());
   const HuntState& state = contents.state;
-  if (state.made.empty() && !contents.findings.empty()) {
+  // A hunt writes its first line before its first run, and the next ones at intervals.
+  if (state.time.empty() && !contents.findings.empty()) {
     merged_.damaged.push_back(contents.path + "/" + kProgressFile +
                               ": it lists no runs, although the directory has findings");
   }

@@ -62,7 +62,9 @@ FORMS = {
 }
 
 EDITS = ["timer", "undeclared"]  # they do not fix the bug: see beats/main.cc
-CONDITIONS = ["unchanged", "elsewhere", *EDITS, "fixed"]  # elsewhere: in another working directory
+# "elsewhere" is another working directory. The last two fix the bug, and put another in its place:
+# the violation of an undeclared guarantee, or that of another invariant.
+CONDITIONS = ["unchanged", "elsewhere", *EDITS, "fixed", "undecided", "another"]
 
 RUNS = "--replicas=2 --clients=1 --events=30 --latency=1ms --strategy=swarm"
 RUNS += " --faults=drop --fault-rate=drop=0.2"
@@ -85,6 +87,11 @@ class Reader(NamedTuple):
     @property
     def command(self):
         return self.line.split()[0]
+
+    @property
+    def judges(self):
+        """Whether exit code 0 says that the code is right now, or the command may delete a finding."""
+        return (self.code == 1 or self.command == "corpus") and not self.is_history
 
 
 RUN_FORMS = "seed trace story test"
@@ -143,6 +150,8 @@ def makes_sense(cell):
     # After an edit, a seed is another run.
     if cell.form == "seed" and cell.condition in EDITS:
         return False
+    if cell.condition in ("undecided", "another"):
+        return cell.kind in ("safety", "liveness", "death") and READERS[cell.reader].judges
     # No other failure depends on the guarantee.
     return cell.condition != "undeclared" or cell.kind == "guarantee"
 
@@ -229,7 +238,7 @@ class Project:
         shutil.copytree(self.root / "original", self.home)
         (self.root / "elsewhere").mkdir()
 
-    def call(self, line, form=None, condition="unchanged"):
+    def call(self, line, form=None, condition="unchanged", more_env=None):
         cwd, prefix = self.home, ""
         if condition == "elsewhere":
             cwd, prefix = self.root / "elsewhere", "../project/"
@@ -238,9 +247,12 @@ class Project:
         elif form:
             assert (self.home / FORMS[form]).exists(), f"There is no {FORMS[form]}"
             line = line.format(prefix + FORMS[form])
+        bugs = {"fixed": "none", "undecided": "guarantee", "another": "assertion"}
+        edit = "undeclared" if condition == "undecided" else condition
         env = {
-            "BEATS_BUG": "none" if condition == "fixed" else self.kind.bug,
-            "BEATS_EDIT": condition if condition in EDITS else "none",
+            **(more_env or {}),
+            "BEATS_BUG": bugs.get(condition, self.kind.bug),
+            "BEATS_EDIT": edit if edit in EDITS else "none",
             # Compiling the Python package would take longer than the rest of a cell.
             "PYTHONDONTWRITEBYTECODE": "",
             "PYTHONPYCACHEPREFIX": str(self.cache),
@@ -248,7 +260,11 @@ class Project:
         program = {"node": f"{sys.executable} {prefix}node.py"}
         if self.language == "c++":
             program = {"program": CPP_PROGRAM}
-        code, said = stampede(*line.split(), cwd=cwd, env=env, stdin="run\n", **program)
+        words = line.split()
+        if "BEATS_STOP" in env:  # its signal must not reach pytest
+            words = ["--wait", "env", "--default-signal", CPP_PROGRAM, *words]
+            program = {"program": "setsid"}
+        code, said = stampede(*words, cwd=cwd, env=env, stdin="run\n", **program)
         said = unpack_page(said)
         print(f"$ {line}\n{said[:5000]}\nexit code {code}")
         return code, said
@@ -323,6 +339,8 @@ def test_a_failure_keeps_its_verdict(projects, cell):
     elif cell.condition == "fixed":
         assert verdict != "fails"
         assert code in CODES_AFTER_THE_FIX.get(cell.reader, [0, 2, 3, 4])
+    elif cell.condition in ("undecided", "another"):
+        assert code != 0 or reader.then.startswith("corpus")
     elif (cell.form, cell.condition) == ("trace", "timer"):
         assert DIFFERS in said
         if cell.reader == "replay":
@@ -333,7 +351,54 @@ def test_a_failure_keeps_its_verdict(projects, cell):
     else:
         assert verdict in ("fails", "undecided")
     if cell.form == "corpus" and cell.condition != "fixed":
-        assert list(project.home.glob("corpus/*/*/story.json")), "The entry was deleted"
+        assert has_open_entry(project)
+
+
+def has_open_entry(project):
+    entries = [json.loads(file.read_text()) for file in project.home.glob("corpus/*/*/entry.json")]
+    return entries and not any(entry.get("fixed") for entry in entries)
+
+
+JUDGES = [
+    (name, form) for name, reader in READERS.items() if reader.judges for form in reader.forms.split()
+]
+
+
+@pytest.mark.parametrize(("name", "form"), JUDGES)
+@pytest.mark.parametrize("condition", ["unchanged", "fixed"])
+def test_interrupted_work_never_passes(projects, tmp_path, name, form, condition):
+    project, reader = projects("c++", "safety"), READERS[name]
+
+    def call(stop):
+        """Returns the exit code and the number of runs, if Ctrl-C comes as run `stop` begins."""
+        project.reset()
+        runs = tmp_path / f"runs-{stop}"
+        runs.touch()
+        env = {"BEATS_RUNS": str(runs), "BEATS_STOP": str(stop)}
+        return project.call(reader.line, form, condition, env)[0], runs.stat().st_size
+
+    _, all_runs = call(0)
+    assert all_runs > 0
+    stages = {1, 2, 3, all_runs // 2, all_runs - 1} if count(True, False) else range(1, 30)
+    for stop in sorted(stop for stop in stages if 0 < stop <= all_runs):
+        code, runs = call(stop)
+        is_complete = runs >= all_runs and (condition == "fixed" or reader.code == 0)
+        assert code != 0 or is_complete or name == "corpus-minimize"
+        if form == "corpus" and not (is_complete and condition == "fixed"):
+            assert has_open_entry(project) or name == "hunt-corpus" and condition == "fixed"
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["run empty", "check empty", "corpus list empty", "corpus prune empty", "rerun clean"]
+    + ["merge empty --out=new", "hunt --runs=0", "hunt --runs=0 --corpus=empty"],
+)
+def test_work_with_nothing_to_check_never_passes(projects, line):
+    project = projects("c++", "safety")
+    project.reset()
+    (project.home / "empty").mkdir()
+    assert project.call(f"hunt {QUIET_HUNT} --out=clean", condition="fixed")[0] == 0
+    assert project.call(line, condition="fixed")[0] in (2, 4)
 
 
 def choices(command, option):

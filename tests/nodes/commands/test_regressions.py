@@ -177,18 +177,19 @@ def test_the_steps_follow_work_to_another_node(lock, late):
     assert code == 1 and "--search exchange:" in said, said
 
 
-def test_another_violation_in_the_search_is_a_warning(lock, late, tmp_path):
+def test_another_violation_in_the_search_is_undecided(lock, late, tmp_path):
     raises = ("self.holds = True", "self.holds = bool(1 / (3 - self.turn))")
     code, said = lock("run", late, edits=[raises])
-    assert code == 0 and "warning: A run of the search violates exception" in said, said
-    code, said = paste("Replay it: ", said, tmp_path)
+    assert code == 4 and "A run of the search violates exception" in said, said
+    code, said = paste("Replay: ", said, tmp_path)
     assert code == 1 and "ZeroDivisionError" in said, said
-    assert json.loads(lock("run", late, "--format=json", edits=[raises])[1])["warnings"]
-    assert 'name="warning"' in lock("run", late, "--format=junit", edits=[raises])[1]
+    result = json.loads(lock("run", late, "--format=json", edits=[raises])[1])
+    assert (result["passed"], result["result"]) == (False, "undecided")
+    assert "<failure" in lock("run", late, "--format=junit", edits=[raises])[1]
     helper = [sys.executable, "-Bc", "import stampede; stampede.run('node.py', 'scenarios')"]
     env = os.environ | {"PYTHONPATH": str(ROOT / "python")}
-    done = subprocess.run(helper, cwd=tmp_path, env=env, capture_output=True, text=True, check=True)
-    assert "UserWarning: scenarios/late.json: A run of the search" in done.stderr
+    done = subprocess.run(helper, cwd=tmp_path, env=env, capture_output=True, text=True)
+    assert done.returncode == 1 and "exited with 4, not 0" in done.stderr
 
 
 def test_the_short_hunt_has_only_the_fault_types_of_the_steps(lock, late):

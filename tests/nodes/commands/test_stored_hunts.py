@@ -1,6 +1,7 @@
 """A hunt's directory keeps all that decides its verdict, for `status`, `rerun` and --resume."""
 
 import json
+import os
 import re
 import shlex
 import sys
@@ -167,11 +168,29 @@ def test_an_expected_finding_is_stored(tmp_path, options, code):
     assert same == code and ("<failure" in said) == (code == 1), said
 
 
-def test_only_the_wish_of_all_directories_excuses_a_finding(tmp_path):
-    for shard, wish in enumerate(["--expect-finding", "--exit-zero"]):
-        words = [*HUNT[:-1], *PLANTED, f"--shard={shard}/2", f"--out=shards/{shard}", wish]
-        assert stampede(*words, cwd=tmp_path)[0] == 0
-    assert stampede("merge", "shards", "--out=merged", cwd=tmp_path)[0] == 1
+@pytest.mark.parametrize(
+    "condition", ["--expect-finding", "--allow-undecided=5", f"--baseline={os.environ['STAMPEDE']}"]
+)
+def test_a_merge_refuses_shards_with_other_conditions(tmp_path, condition):
+    for shard, words in enumerate([[condition], ["--exit-zero"]]):
+        stampede(*HUNT[:-1], "abd", "--runs=4", f"--shard={shard}/2", f"--out=s/{shard}", *words, cwd=tmp_path)
+    code, said = stampede("merge", "s", "--out=merged", cwd=tmp_path)
+    assert code == 2 and condition.split("=")[0] in said, said
+    assert not (tmp_path / "merged").exists()
+
+
+def test_a_merge_fails_for_shards_that_exited_with_zero(tmp_path):
+    assert stampede(*HUNT, *PLANTED, "--exit-zero", cwd=tmp_path)[0] == 0
+    assert stampede("merge", "found", "--out=merged", cwd=tmp_path)[0] == 1
+
+
+def test_a_hunt_that_was_killed_after_its_first_finding_is_not_damaged(tmp_path):
+    assert stampede(*HUNT, *PLANTED, cwd=tmp_path)[0] == 1
+    progress = tmp_path / "found/progress.jsonl"
+    progress.write_text(progress.read_text().splitlines(keepends=True)[0])
+    status = summary("status", "found", cwd=tmp_path)
+    assert (status["damaged"], status["exit_code"]) == ([], 1)
+    assert stampede(*HUNT, *PLANTED, "--resume", cwd=tmp_path)[0] == 1
 
 
 def test_a_merged_directory_has_the_verdict_of_its_merge(tmp_path):

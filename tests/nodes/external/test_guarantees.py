@@ -102,9 +102,9 @@ def test_declaring_a_guarantee_does_not_turn_a_saved_test_green(tmp_path):
     scenario |= {"steps": [{"crash": "r2", "for": "10ms"}, {"run": "20ms"}]}
     scenario |= {"finding": {"violates": "linearizability"}, "expect": "pass"}
     (tmp_path / "s.json").write_text(json.dumps(scenario))
-    for words, expected in [([], 4), (["+durable-term"], 1)]:
+    for words in [], ["+durable-term"]:
         code, said = stampede("run", tmp_path / "s.json", node=node("forgets-term", *words))
-        assert code == expected and "--search" in said and "durable-term" in said, said
+        assert code == 4 and "--search" in said and "durable-term" in said, said
 
 
 @pytest.mark.parametrize("fault", ["pause", "crash"])

@@ -5,11 +5,15 @@
 //
 //   BEATS_BUG    what a node does wrong when it notices a lost beat, or "none"
 //   BEATS_EDIT   "timer" delays each beat by 1 us, and "undeclared" removes the guarantee
+//   BEATS_RUNS   a file that gets a byte for each run
+//   BEATS_STOP   the run that begins with Ctrl-C
 #include "stampede/testing/main.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstdint>
 #include <cstdlib>
+#include <fstream>
 #include <string>
 #include <string_view>
 #include <unistd.h>
@@ -41,6 +45,15 @@ void ExceedLimit() {
     [[maybe_unused]] const char* volatile used = large.data();  // or the compiler removes it
   }
   survived = true;
+}
+
+void CountRun() {
+  const char* path = std::getenv("BEATS_RUNS");
+  if (path == nullptr) return;
+  std::ofstream file(path, std::ios::app);
+  file << '.' << std::flush;
+  // The test gives the command a process group of its own.
+  if (IsSet("BEATS_STOP", std::to_string(file.tellp()))) kill(0, SIGINT);
 }
 
 }  // namespace
@@ -80,6 +93,7 @@ struct Beats : harness::WithWorkload<Beats> {
 
   static void OnStart(const Now& now, Replica& self, const Boot<Beats>&, Out& out) {
     self.leading = now.self.index() == 0;
+    if (self.leading) CountRun();
     out.SetTimer(Timer::kTick, Period());
   }
 
