@@ -67,10 +67,9 @@ class AnyServer::Process final : internal::Links::Owner {
     if (status_.ok()) status_ = disks_.Open(seed_, needs_folder);
     if (!status_.ok()) return status_;
     if (disks_.dropped() > 0) {
-      Print(
-          "the last " + std::to_string(disks_.dropped()) +
-          " bytes of the log are dropped, as a write that a crash has torn; see \"A lost disk\" in "
-          "docs/serving.md");
+      Print("the last " + std::to_string(disks_.dropped()) +
+            " bytes of the log are dropped, as a write that a crash has torn; the old log is " +
+            disks_.torn_copy() + "; see \"A lost disk\" in docs/serving.md");
     }
     // Only peers can tell a new replica from one that has lost its folder, and which incarnations
     // a client has had.

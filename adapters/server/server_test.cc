@@ -254,16 +254,34 @@ TEST_F(ServerTest, AClientRefusesAReplicaWithoutItsFolderButDoesNotStopIt) {
   EXPECT_TRUE(cluster_.Call("x").ok());
 }
 
-TEST_F(ServerTest, KeepsALogWhoseTailItDrops) {
+TEST_F(ServerTest, KeepsEachLogWhoseTailItDrops) {
   cluster_.StartAll();
   ASSERT_TRUE(cluster_.Call("x").ok());
   const std::string log = cluster_.folder / "r0/log";
-  for (const bool is_torn : {false, true}) {
+  for (const char* tail : {"", "first", "second"}) {
     cluster_.Kill(0);
-    if (is_torn) std::ofstream(log, std::ios::app) << "torn";
+    std::ofstream(log, std::ios::app) << tail;
     cluster_.StartAll();
-    EXPECT_EQ(std::filesystem::exists(log + ".torn"), is_torn);
   }
+  EXPECT_TRUE(BytesOfFile(log + ".torn.1").ends_with("first"));
+  EXPECT_TRUE(BytesOfFile(log + ".torn.2").ends_with("second"));
+  EXPECT_FALSE(std::filesystem::exists(log + ".torn.3"));
+}
+
+TEST_F(ServerTest, DropsNoTailWithoutACopyAndCopiesItOnce) {
+  cluster_.StartAll();
+  cluster_.Kill(0);
+  const std::string log = cluster_.folder / "r0/log";
+  std::ofstream(log, std::ios::app) << "torn";
+  const std::string torn = BytesOfFile(log);
+  std::filesystem::create_directory(log + ".torn.new");
+  EXPECT_FALSE(cluster_.Start(0).ok());
+  EXPECT_EQ(BytesOfFile(log), torn);
+  std::filesystem::remove(log + ".torn.new");
+  OverwriteFile(cluster_.folder / "r0/refused", "a peer has refused it\n");
+  for (int start = 0; start < 2; ++start) EXPECT_FALSE(cluster_.Start(0).ok());
+  EXPECT_EQ(BytesOfFile(log + ".torn.1"), torn);
+  EXPECT_FALSE(std::filesystem::exists(log + ".torn.2"));
 }
 
 // r0 answers r1 with a hundred long messages.

@@ -100,13 +100,27 @@ absl::Status Disks::Open(std::uint64_t seed, bool needs_folder) {
 
 absl::Status Disks::Read(const std::string& bytes) {
   if (bytes.empty()) return absl::OkStatus();
-  const absl::Status status = Load(bytes);
-  if (status.ok() && dropped_ > 0) {
-    auto copy = PosixFile::Open(file_.path() + ".torn", O_WRONLY | O_CREAT | O_TRUNC);
-    if (copy.ok()) copy->WriteAt(0, bytes).IgnoreError();
+  if (const absl::Status status = Load(bytes); !status.ok())
+    return {status.code(), file_.path() + ": " + std::string(status.message())};
+  return dropped_ > 0 ? SaveTornLog(bytes) : absl::OkStatus();
+}
+
+// The tail may hold acknowledged writes, so the copy is durable before the log is rewritten.
+absl::Status Disks::SaveTornLog(const std::string& bytes) {
+  for (int number = 1;; ++number) {
+    torn_copy_ = file_.path() + ".torn." + std::to_string(number);
+    if (SizeOfFile(torn_copy_) == 0) break;
+    if (SizeOfFile(torn_copy_) != bytes.size()) continue;
+    // A process that fails to start again and again must not fill the disk with copies.
+    auto earlier = PosixFile::Open(torn_copy_, O_RDONLY);
+    if (earlier.ok() && earlier->ReadAll().value_or("") == bytes) return absl::OkStatus();
   }
-  if (status.ok()) return status;
-  return {status.code(), file_.path() + ": " + std::string(status.message())};
+  auto copy = PosixFile::Open(file_.path() + ".torn.new", O_WRONLY | O_CREAT | O_TRUNC);
+  if (!copy.ok()) return copy.status();
+  absl::Status status = copy->WriteAt(0, bytes);
+  if (status.ok()) status = copy->SyncData();
+  if (status.ok()) status = copy->RenameTo(torn_copy_);
+  return status.ok() ? SyncFoldersAbove(torn_copy_) : status;
 }
 
 // Each start counts, so a process that is started again and again would outgrow its refusal.

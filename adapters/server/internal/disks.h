@@ -38,8 +38,10 @@ class Disks {
   // Whether a process has booted from this folder.
   bool is_used() const { return is_used_; }
   const MetPeers& met() const { return met_; }
-  // The bytes at the end of the log that were no whole frame. log.torn then keeps the old log.
+  // The bytes at the end of the log that were no whole frame.
   std::size_t dropped() const { return dropped_; }
+  // The file that then keeps the old log.
+  const std::string& torn_copy() const { return torn_copy_; }
   // How many writes the node has made, in all its incarnations.
   std::uint64_t writes(std::size_t slot) const { return writes_[slot]; }
 
@@ -61,6 +63,7 @@ class Disks {
 
  private:
   absl::Status Read(const std::string& bytes);
+  absl::Status SaveTornLog(const std::string& bytes);
   absl::Status CheckRefusal();
   absl::Status Rewrite();
 
@@ -68,6 +71,7 @@ class Disks {
   const HostFacts& facts_;
   AnyHost& host_;
   LogFile file_;
+  std::string torn_copy_;
   bool needs_folder_ = true;
   bool has_folder_ = false;
   Identity self_;
