@@ -39,11 +39,8 @@ BUGS = [
     ("idle", "differs", "convergence", "agree only for a while", 30, CALM),
     ("idle", "flaps", "all-are-well", "does not stay true", 30, CALM),
     ("terms", "tells-first", "durable-term", "starts again in term", 100, THREE),
-    ("terms", "tells-first-in-another-field", "durable-term", "starts again in term", 100, THREE),
-    ("terms", "tells-first-in-a-ballot", "durable-term", "starts again in term", 100, THREE),
-    ("terms", "tells-first-in-a-list-and-reports", "durable-term", "starts again", 100, THREE),
-    ("terms", "tells-first-in-base64", "durable-term", "starts again in term", 100, THREE),
-    ("terms", "tells-first-and-reports-last", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-in-a-term", "durable-term", "starts again in term", 100, THREE),
+    ("terms", "tells-first-in-a-view", "durable-term", "starts again in term", 100, THREE),
     ("formats", "reads-only-the-previous", "exception", "format of the disk", 200, THREE),
 ]
 
@@ -90,9 +87,8 @@ def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_pat
         (["distinct-shards", "skips-known-values"], THREE),
         (["idle"], THREE),
         (["terms"], THREE),
-        (["terms", "greets-first"], THREE),
-        (["terms", "greets-first-with-a-number"], THREE),
-        (["terms", "greets-first-with-a-number-and-writes"], THREE),
+        (["terms", "reports-last"], THREE),
+        (["terms", "greets-first-with-its-term"], THREE),
         (["formats"], THREE),
     ],
 )
@@ -102,19 +98,29 @@ def test_a_correct_system_passes(words, options):
 
 
 @pytest.mark.parametrize(
-    ("variant", "is_unclear"),
-    [("tells-first-in-base64-and-reports", True), ("greets-first", False), ("", False)],
+    "variant",
+    [
+        "greets-first",
+        "greets-first-with-a-number",
+        "tells-first-in-a-number",
+        "tells-first-in-a-ballot",
+        "tells-first-in-bytes",
+        "tells-first-and-reports-last",
+    ],
 )
-def test_durable_term_says_when_it_cannot_tell_the_term_of_a_message(variant, is_unclear):
-    _, said = hunt_until(system("terms", variant), 5, *THREE)
-    warning = " ".join(said.split()).partition("durable-term cannot tell the term of")[2]
-    assert ("in the same step: Gossip." in warning) == is_unclear, said
+def test_durable_term_is_undecided_if_it_depends_on_the_term_of_a_message(variant):
+    node = system("terms", variant)
+    code, said = hunt_until(node, 40, *THREE)
+    assert code == 4 and "durable-term cannot tell the term of" in said, said
+    assert stampede(*shlex.split(said.split("Replay it:")[1].splitlines()[0])[1:])[0] == 4
+    # Without a restart, both terms give the same result.
+    code, said = hunt_until(node, 3, *CALM)
+    assert code == 0 and "cannot tell" not in said, said
 
 
 def test_rerun_is_undecided_if_the_term_of_a_message_has_become_unclear(tmp_path):
-    bug = "tells-first-in-base64"
-    assert hunt_until(system("terms", bug), 100, *THREE, "-o", tmp_path)[0] == 1
-    code, said = stampede("rerun", tmp_path, node=system("terms", f"{bug}-and-reports"))
+    assert hunt_until(system("terms", "tells-first-in-a-term"), 100, *THREE, "-o", tmp_path)[0] == 1
+    code, said = stampede("rerun", tmp_path, node=system("terms", "tells-first-in-a-ballot"))
     assert code == 4 and "cannot tell the term" in said, said
 
 

@@ -1,6 +1,5 @@
 """`exam.py SYSTEM [BUG]`: small systems with bugs that show late, or after a long time."""
 
-import base64
 import sys
 import time
 
@@ -256,58 +255,27 @@ class Terms(Ticking):
         self.env.report(term=self.kept[0], leading=self.env.id == 0)
 
     def enter(self, term, tell):
-        if BUG == "greets-first":  # correct, since it is still in the old term
-            self.env.broadcast("Gossip", {"Greeting": "Hello"})
-        if BUG.startswith("greets-first-with-a-number"):  # correct: it reports before it stores
-            self.env.broadcast("Gossip", {"Count": 99})
-        if BUG.endswith("-and-writes"):
-            self.env.disk.put("greeted", term)
-        self.kept = (max(term, self.kept[0]),)
-        encoded = base64.b64encode(self.kept[0].to_bytes(8, "big")).decode()
+        old, new = self.kept[0], max(term, self.kept[0])
+        self.kept = (new,)
+        early = {
+            "greets-first": {"Greeting": "Hello"},  # correct, since it is still in the old term
+            "greets-first-with-a-number": {"Count": new},
+            "greets-first-with-its-term": {"Count": new, "term": old},
+            "tells-first-in-a-term": {"term": new},
+            "tells-first-in-a-view": {"view": new},
+            "tells-first-in-a-number": new,
+            "tells-first-in-a-ballot": {"Ballot": 10 * new + 9},
+            "tells-first-in-bytes": new.to_bytes(8, "big"),
+        }
+        if BUG in early:
+            self.env.broadcast("Gossip", early[BUG])
         orders = {
-            "tells-first-in-base64": (
-                lambda: self.env.broadcast("Gossip", {"Vote": encoded}),
-                self.keep,
-                tell,
-                self.report,
-                lambda: self.env.disk.put("view", list(range(9))),
-            ),
-            "tells-first-in-base64-and-reports": (
-                lambda: self.env.broadcast("Gossip", {"Vote": encoded}),
-                self.report,
-                self.keep,
-                tell,
-            ),
-            "tells-first-in-a-list-and-reports": (
-                lambda: self.env.broadcast("Gossip", {"Votes": [{"n": self.kept[0]}]}),
-                self.report,
-                self.keep,
-                tell,
-            ),
             "tells-first": (self.report, tell, self.keep),
             "tells-first-and-reports-last": (tell, self.keep, self.report),
-            "tells-first-in-a-ballot": (
-                lambda: self.env.broadcast("Gossip", {"Ballot": 10 * self.kept[0] + 9}),
-                self.keep,
-                tell,
-                self.report,
-                self.keep,
-            ),
-            "tells-first-in-another-field": (
-                lambda: self.env.broadcast("Gossip", {"Vote": {"Round": self.kept[0]}}),
-                self.keep,
-                tell,
-                self.report,
-            ),
-            "greets-first": (self.keep, tell, self.report),
+            "reports-last": (self.keep, tell, self.report),
         }
         for act in orders.get(BUG, (self.report, self.keep, tell)):
             act()
-
-    def keep(self):
-        if BUG.endswith("-and-writes"):
-            self.env.disk.put("currentTerm", self.kept[0])
-        super().keep()
 
     def report(self):
         self.env.report(term=self.kept[0], leading=self.env.id == 0)
