@@ -95,6 +95,8 @@ enum class CaveatKind : std::uint8_t {
   // Of a stored run.
   kStale,
   kFailingStart,
+  // Of a hunt of binaries.
+  kNothingJudged,
 };
 constexpr auto EnumNames(CaveatKind) {
   return Names(
@@ -112,7 +114,7 @@ constexpr auto EnumNames(CaveatKind) {
       "real-cpuid", "aborts", "future-certificate", "old-failure", "only-old-failures",
       "other-version", "cannot-tell", "not-compared", "recovering-limits-faults",
       "voters-limit-faults", "non-voters", "undeclared-violation", "unchecked-guarantee",
-      "growing-record", "stale", "failing-start");
+      "growing-record", "stale", "failing-start", "nothing-judged");
 }
 
 }  // namespace stampede::internal

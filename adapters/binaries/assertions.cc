@@ -20,6 +20,33 @@ void StatAsTerminal(struct stat& status) {
   status.st_nlink = 1;
 }
 
+// Finds the keys that decide, in a line whose details are no JSON.
+Json Salvaged(std::string_view line) {
+  Json keys;
+  for (const std::string key : {"assert_type", "condition", "display_type", "hit", "message"}) {
+    const std::size_t colon = line.find(':', line.find('"' + key + '"'));
+    const std::string_view rest = colon == line.npos ? "" : line.substr(colon + 1, 2'000);
+    for (std::size_t end = 0;
+         !keys.contains(key) && (end = rest.find_first_of(",}", end + 1)) != rest.npos;) {
+      if (const auto value = ParseJson(rest.substr(0, end)); value.ok()) keys[key] = *value;
+    }
+  }
+  return {{"antithesis_assert", keys}};
+}
+
+// A kill may come between two writes of a long line. That hides nothing if the line has already
+// said that its assertion holds.
+bool IsCutAfterTrueCondition(std::string_view line) {
+  Json keys = Salvaged(line)["antithesis_assert"];
+  return line.find("antithesis_assert") == line.rfind("antithesis_assert") &&
+         keys["condition"] == true && keys["display_type"] != "Unreachable";
+}
+
+void NoteUnread(const Assertions& assertions, std::string_view line) {
+  assertions.listener().notes().Note(CaveatKind::kUnreadAssertion,
+                                     internal::AsAscii(std::string(line.substr(0, 60))));
+}
+
 // Each process of an SDK opens it by itself, and truncates it.
 class ReportFile final : public kernel::Description {
  public:
@@ -28,7 +55,7 @@ class ReportFile final : public kernel::Description {
   ReportFile(const ReportFile&) = delete;
   ReportFile& operator=(const ReportFile&) = delete;
   ~ReportFile() override {
-    if (!IsBlank()) NoteUnread();
+    if (!IsBlank() && !IsCutAfterTrueCondition(line_)) NoteUnread(assertions_, line_);
   }
 
   kernel::Result Read(std::span<char>) override { return 0; }
@@ -39,7 +66,7 @@ class ReportFile final : public kernel::Description {
       if (letter == '{' && EndsObject() && assertions_.Hear(line_)) line_.clear();
       if (letter != '\n' && line_.size() < kLongestLine) line_ += letter;
       if (letter != '\n' || IsBlank()) continue;
-      if (!assertions_.Hear(line_)) NoteUnread();
+      if (!assertions_.Hear(line_)) NoteUnread(assertions_, line_);
       line_.clear();
     }
     if (EndsObject() && assertions_.Hear(line_)) line_.clear();
@@ -54,10 +81,6 @@ class ReportFile final : public kernel::Description {
  private:
   bool IsBlank() const { return line_.find_first_not_of(" \t\r") == line_.npos; }
   bool EndsObject() const { return !IsBlank() && line_[line_.find_last_not_of(" \t\r")] == '}'; }
-  void NoteUnread() const {
-    assertions_.listener().notes().Note(CaveatKind::kUnreadAssertion,
-                                        internal::AsAscii(line_.substr(0, 60)));
-  }
 
   const Assertions& assertions_;
   std::string line_;
@@ -104,20 +127,6 @@ std::string WithoutOddValues(std::string_view line) {
   std::ranges::replace_if(
       plain, [](unsigned char letter) { return letter < ' ' || letter > '~'; }, ' ');
   return plain;
-}
-
-// Finds the keys that decide, in a line whose details are no JSON.
-Json Salvaged(std::string_view line) {
-  Json keys;
-  for (const std::string key : {"assert_type", "condition", "display_type", "hit", "message"}) {
-    const std::size_t colon = line.find(':', line.find('"' + key + '"'));
-    const std::string_view rest = colon == line.npos ? "" : line.substr(colon + 1, 2'000);
-    for (std::size_t end = 0;
-         !keys.contains(key) && (end = rest.find_first_of(",}", end + 1)) != rest.npos;) {
-      if (const auto value = ParseJson(rest.substr(0, end)); value.ok()) keys[key] = *value;
-    }
-  }
-  return {{"antithesis_assert", keys}};
 }
 
 const Json& MemberOf(const Json& json, const char* key) {
@@ -171,12 +180,17 @@ bool Assertions::Hear(std::string_view line) const {
   const std::string type = TextIn(assertion, "assert_type");
   // The Python SDK reports it with a true condition, and the other SDKs with a false one.
   const bool is_unreachable = TextIn(assertion, "display_type") == "Unreachable";
-  if (is_hit && !condition.is_boolean() && !is_unreachable) return false;
+  if (is_hit && !condition.is_boolean() && !is_unreachable) {
+    NoteUnread(*this, line);  // the program may never end the line, or close the file
+    return false;
+  }
   const bool holds = is_hit && condition == true && !is_unreachable;
   const bool fails = is_hit && !holds && type != "sometimes";
   if (MemberOf(assertion, "must_hit") != false && !is_unreachable)
     listener_.notes().Note(CaveatKind::kAssertion, message, holds || fails);
-  if (holds && (type == "sometimes" || type == "reachability")) listener_.on_hit(message);
+  const bool is_of_coverage = type == "sometimes" || type == "reachability";
+  if (!is_of_coverage) listener_.notes().Note(CaveatKind::kNothingJudged, "", is_hit);
+  if (holds && is_of_coverage) listener_.on_hit(message);
   // A name without a space would be taken for that of an invariant.
   if (fails)
     listener_.on_failure({message.find(' ') == message.npos ? "assertion " + message : message,

@@ -445,6 +445,7 @@ void PlanServers(const ClusterKeys& keys, Planner& planner, ClusterPlan& plan) {
       NodePlan& added = plan.servers.emplace_back(planner.Plan(role, key, role.name, i, node));
       added.ready = role.ready;
       added.may_exit = role.may_exit;
+      added.may_abort = role.may_abort;
       added.upgraded =
           planner.LaunchIfGiven(role.upgraded_command, key + "/upgraded_command", added);
       added.first = planner.LaunchIfGiven(role.first_command, key + "/first_command", added);

@@ -42,6 +42,7 @@ struct NodePlan {
   kernel::HostFiles files;
   Readiness ready;
   bool may_exit = false;
+  bool may_abort = false;
   bool has_pipes = false;  // as standard input and output. A client always has them
 };
 

@@ -34,13 +34,14 @@ struct RoleKeys {
   Readiness ready;
   bool serves_clients = true;
   bool may_exit = false;
+  bool may_abort = false;
   Words upgraded_command;
   Words first_command;
   Words init;
   std::string root;
   RoleFaultKeys faults;
   STAMPEDE_FIELDS(RoleKeys, name, count, command, environment, folder, files, ready, serves_clients,
-                  may_exit, upgraded_command, first_command, init, root, faults)
+                  may_exit, may_abort, upgraded_command, first_command, init, root, faults)
 };
 
 struct ClientKeys {

@@ -18,6 +18,7 @@ Duration LongestDriver() {
 void Drivers::PowerOn() {
   for (const DriverPlan& driver : ThePlan().drivers)
     startup().notes.Note(CaveatKind::kDriver, driver.name, false);
+  if (!ThePlan().drivers.empty()) startup().notes.Note(CaveatKind::kNothingJudged);
   Start(for_drivers_);
   Tick();
 }
@@ -76,6 +77,7 @@ void Drivers::Follow(Running& one) {
   Say(driver.name + (succeeds ? " succeeds" : " fails: " + how),
       succeeds ? LineKind::kRoutine : LineKind::kOther);
   startup().notes.Note(CaveatKind::kDriver, driver.name, true);
+  startup().notes.Note(CaveatKind::kNothingJudged, "", true);
   if (!succeeds) {
     Failure failure = {"the driver " + driver.name + " succeeds", {how}, Failure::Kind::kDriver};
     for (const std::string& line : last_lines_) failure.details.push_back("| " + line);

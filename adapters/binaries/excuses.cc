@@ -5,6 +5,10 @@
 
 namespace stampede::binaries {
 
+bool IsUndecided(const Startup& run) {
+  return run.notes.Has(CaveatKind::kUndecidedLoop) || internal::ShowsPossibleBug(run.notes);
+}
+
 void AddHints(const Startup& run, Violation& violation) {
   for (const auto& caveat : internal::CaveatsOf(run.notes, {})) {
     if (caveat.kind == CaveatKind::kFutureCertificate)

@@ -13,6 +13,9 @@ namespace stampede::binaries {
 std::optional<internal::Excuse> FindExcuse(const Violation& violation, const Startup& run,
                                            ReplicaSet sound);
 
+// Whether a run without a violation may still have shown a bug.
+bool IsUndecided(const Startup& run);
+
 // Adds to the details what is wrong with the setup of the run, and may have caused the violation.
 void AddHints(const Startup& run, Violation& violation);
 
@@ -47,9 +50,7 @@ class WithExcuses : public Set {
   std::optional<internal::Excuse> ExcuseFor(const Violation& failed) const {
     return run_ == nullptr ? std::nullopt : FindExcuse(failed, *run_, sound_);
   }
-  bool undecided() const {
-    return Set::undecided() || (run_ != nullptr && run_->notes.Has(CaveatKind::kUndecidedLoop));
-  }
+  bool undecided() const { return Set::undecided() || (run_ != nullptr && IsUndecided(*run_)); }
   void AddNotes(internal::RunNotes& notes) const {
     if (run_ != nullptr) notes.Add(run_->notes);
   }

@@ -104,6 +104,13 @@ kernel::Launch WithVariables(kernel::Launch launch) {
   return launch;
 }
 
+// Otherwise a panic is exit code 2, which a program may also choose.
+void MakeGoPanicsAbort(std::vector<std::string>& environment) {
+  std::erase_if(environment,
+                [](const std::string& one) { return one.starts_with("GOTRACEBACK="); });
+  environment.emplace_back("GOTRACEBACK=crash");
+}
+
 }  // namespace
 
 ClusterPlan& ThePlan() {
@@ -226,8 +233,8 @@ void Node::FollowStop(bool is_stopped) {
                        [this] { awaits_end_of_stop_ = false; });
 }
 
-bool Node::MayExit() const {
-  return plan_.may_exit || (!host_.node().is_client() && startup_->damaged.Contains(host_.node()));
+bool Node::MayAbort() const {
+  return plan_.may_abort || (!host_.node().is_client() && startup_->damaged.Contains(host_.node()));
 }
 
 // A shared start keeps its failures for the run, which knows whether they are disabled.
@@ -300,8 +307,8 @@ kernel::Launch Node::LaunchOfProgram() {
 }
 
 std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool is_for_drivers) {
-  const kernel::Launch launch =
-      is_for_drivers ? kernel::Launch() : WithVariables(LaunchOfProgram());
+  kernel::Launch launch = is_for_drivers ? kernel::Launch() : WithVariables(LaunchOfProgram());
+  if (plan_.may_exit && !plan_.may_abort) MakeGoPanicsAbort(launch.environment);
   const bool is_client = host_.node().is_client() && !is_for_drivers;
   if (is_client || plan_.has_pipes) {
     input_ = std::make_shared<kernel::Pipe>(kernel::Pipe{.writers = 1});
@@ -329,7 +336,7 @@ std::unique_ptr<kernel::Process> Node::NewMachine(kernel::System& system, bool i
           StallLog::OfThisThread().names_random_stalls, varies_threads_, input_, output_,
           starts_alike, [this](const std::string& line) { OnLine(kernel::WithoutColours(line)); },
           [this](const std::string& line, LineKind kind) { Say(line, kind); }, on_lack, MayExit(),
-          &assertions_, [this](const kernel::Machine& one) { return IsStarting(one); }},
+          MayAbort(), &assertions_, [this](const kernel::Machine& one) { return IsStarting(one); }},
       launch);
 }
 

@@ -100,7 +100,8 @@ class Node {
   std::unique_ptr<kernel::Process> NewMachine(kernel::System& system, bool is_for_drivers);
   void Report(Effects<Binaries>& out);
   void FollowStop(bool is_stopped);
-  bool MayExit() const;
+  bool MayAbort() const;
+  bool MayExit() const { return plan_.may_exit || MayAbort(); }
 
   std::shared_ptr<Startup> startup_;
   kernel::Traits traits_;

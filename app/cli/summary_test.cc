@@ -193,6 +193,11 @@ Recipe RecipeOf(CaveatKind kind) {
     case kNoLiars: return {.has_all_features = true};
     case kLiesEnd: return {.edit = HaveFault(FaultKind::kLie), .has_all_features = true};
     case kNoWipe: return {.edit = HaveFault(FaultKind::kRestart), .has_all_features = true};
+    case kNothingJudged:
+      return {[kind](RunTotals& sum) {
+        NoteInEachRun(kind)(sum);
+        sum.answers = {};
+      }};
     case kUndeclaredViolation: return {NoteInEachRun(kind, "lone-requests")};
     default: return {NoteInEachRun(kind)};
   }

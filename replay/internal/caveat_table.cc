@@ -125,13 +125,14 @@ constexpr CaveatRow kCaveatRows[] = {
      "left.", "", FromNotes::kWithRun},
     {CaveatKind::kNoVotes, "no votes", kNothingFound,
      "No node reported a `vote`, so durable-term checked only terms.", "", FromNotes::kNeverMet},
-    {CaveatKind::kUnclearTerm, "unclear term", kNothingFound,
+    {CaveatKind::kUnclearTerm, "unclear term", kUndecided,
      "durable-term cannot tell the term of these messages, which a node sent before it reported a new term in the same "
-     "step: $0. It assumed the earlier term. Report a term before sending in it, or put `term` in the body.",
+     "step: $0. If they belong to the new term, the node took back a term or a vote. Put `term` in the body, or store "
+     "and report a new term before the step sends anything.",
      "the term of some messages was unclear", FromNotes::kListed},
-    {CaveatKind::kUnreadAssertion, kRealWorld, kNothingFound,
-     "Programs reported lines that are not valid JSON assertions, so these were not checked: $0.",
-     "some assertions could not be read", FromNotes::kNeverMet},
+    {CaveatKind::kUnreadAssertion, kRealWorld, kUndecided,
+     "Programs reported lines that are not JSON assertions with a `condition` of true or false, so "
+     "these may have failed: $0.", "some assertions could not be read", FromNotes::kNeverMet},
     {CaveatKind::kDriver, kRealWorld, kNothingFound,
      "These test drivers never ran to completion: $0.", "some test drivers never finished",
      FromNotes::kNeverMet},
@@ -184,10 +185,10 @@ constexpr CaveatRow kCaveatRows[] = {
      "A program pinned a thread, and on this machine cpuid reports the real CPU. If the program "
      "uses cpuid to find out which CPU it runs on, this verdict is not reliable.", "",
      FromNotes::kListed},
-    {CaveatKind::kAborts, "aborts", kNothingFound,
-     "A program aborted in $2, as after a failed assertion. That was no violation, because its role "
-     "has \"may_exit\" or its disk was damaged. Search the replay's standard error for \"aborts with\".",
-     "a program aborted in $2", FromNotes::kWithLog},
+    {CaveatKind::kAborts, "aborts", kUndecided,
+     "A program aborted in $2, as after a failed assertion or a panic, and no disk error came "
+     "first. Search the replay's standard error for \"aborts with\". If the program aborts on "
+     "purpose, give its role \"may_abort\".", "a program aborted in $2", FromNotes::kWithLog},
     {CaveatKind::kFutureCertificate, "future certificate", kNothingFound,
      "A node read a certificate that is not yet valid on the simulated date: $0. Set \"date\" in "
      "the cluster file.", "a certificate was not yet valid", FromNotes::kListed},
@@ -228,6 +229,9 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kFailingStart, "failing start", kUndecided,
      "The file itself violates $0, but only after the point at which these runs leave it. `replay` "
      "shows that.", "the file itself fails"},
+    {CaveatKind::kNothingJudged, "nothing judged", kUndecided,
+     "No test driver finished, no `always` assertion was evaluated, and no client got a response.",
+     "nothing was tested"},
 };
 // clang-format on
 static_assert(std::size(kCaveatRows) == EnumCount<CaveatKind>());
@@ -298,10 +302,16 @@ std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay
   return caveats;
 }
 
-bool ExplainsUndecided(const RunNotes& notes) {
+bool ShowsPossibleBug(const RunNotes& notes) {
   return std::ranges::any_of(kCaveatRows, [&](const CaveatRow& row) {
-    return row.from == FromNotes::kExcuse && notes.Has(row.kind);
+    return row.from != FromNotes::kNo && row.code == kUndecided && notes.Has(row.kind);
   });
+}
+
+bool ExplainsUndecided(const RunNotes& notes) {
+  return ShowsPossibleBug(notes) || std::ranges::any_of(kCaveatRows, [&](const CaveatRow& row) {
+           return row.from == FromNotes::kExcuse && notes.Has(row.kind);
+         });
 }
 
 bool IsRemark(const Caveat& caveat) {

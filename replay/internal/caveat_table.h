@@ -35,6 +35,8 @@ std::vector<Caveat> CaveatsOf(const RunNotes& notes, const CommandOfSeed& replay
 // Those of them that are about violations of undeclared guarantees.
 std::vector<Caveat> CaveatsOfUndeclared(const RunNotes& notes,
                                         const CommandOfSeed& replay_command = {});
+// Whether the notes have evidence of a bug that could not be judged. Their run is then undecided.
+bool ShowsPossibleBug(const RunNotes& notes);
 // Whether the notes say why a run is undecided.
 bool ExplainsUndecided(const RunNotes& notes);
 

@@ -555,6 +555,9 @@ void Machine::EndTask(Task& ended, int status) {
   if (WIFEXITED(status) && status != 0 && ended.group >= id &&
       std::ranges::any_of(threads_, is_hung))
     allowed_exits.NoteFailedCall();
+  constexpr int kRustPanic = 101;
+  if (ended.id == id && WIFEXITED(status) && WEXITSTATUS(status) == kRustPanic)
+    NoteAbort(ended, "exit code 101, as a Rust panic does");
   if (ended.id == id) WeighDoubt();
   if (ended.id != id && status == 0) SettleDoubts(&ended);
   for (const auto& one : threads_) {

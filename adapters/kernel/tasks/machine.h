@@ -60,6 +60,7 @@ class Machine final : public Process {
     // the user has said that the program can do without.
     std::function<bool(const std::string& call)> on_lack = {};
     bool may_exit = false;
+    bool may_abort = false;  // otherwise an abort under `may_exit` leaves the run undecided
     const Mount* also_mounted = nullptr;
     std::function<bool(const Machine&)> is_starting = {};  // the server is not ready yet
   };
@@ -201,6 +202,7 @@ class Machine final : public Process {
   void DeliverSignals(bool restarts);
   bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);
   void JudgeEndOfChild(int signal, const siginfo_t& info);
+  void NoteAbort(const Task& aborted, const std::string& how);
   void TellWhereItHangs(Address instruction, Address stack);
 
   // start.cc

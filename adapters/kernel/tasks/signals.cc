@@ -163,6 +163,10 @@ void Machine::DeliverSignals(bool restarts) {
     const int signal = info->si_signo;
     Action& action = task().program.actions[static_cast<std::size_t>(signal)];
     if (IsIgnored(signal, action)) continue;
+    // A handler of SIGABRT may print a stack trace, and then exit like any other program.
+    if ((signal == SIGABRT || (signal == SIGTRAP && action.handler == Action::kDefault)) &&
+        !IsFromAnother(*info, task()))
+      NoteAbort(task(), std::string("SIG") + sigabbrev_np(signal));
     if (action.handler != Action::kDefault && (action.flags & SA_RESTART) != 0) repeat_call();
     restarts = false;
     const Signals blocked =
@@ -175,12 +179,6 @@ void Machine::DeliverSignals(bool restarts) {
           env().Log("{}", Tagged(LineKind::kStackFrame, frame));
       }
       if (task().id != id) JudgeEndOfChild(cause, *info);
-      if (IsCrash(cause) && (kFaultSignals & SignalBit(cause)) == 0 &&
-          !IsFromAnother(*info, task()) && task().group >= id && settings_.may_exit &&
-          !allowed_exits.AllowAt(env().Now())) {
-        Note(CaveatKind::kAborts, "");
-        env().Log("{} aborts with SIG{}", task().program.path, sigabbrev_np(cause));
-      }
       EndTask(task(), cause);
     }
     self.foreign_signal = IsCrash(signal) && IsFromAnother(*info, task()) ? signal : 0;
@@ -191,6 +189,15 @@ void Machine::DeliverSignals(bool restarts) {
   repeat_call();
   self.context.blocked =
       std::exchange(self.blocked_afterwards, std::nullopt).value_or(self.context.blocked);
+}
+
+// Without `may_exit` the abort is a violation.
+void Machine::NoteAbort(const Task& aborted, const std::string& how) {
+  if (aborted.group < id || !settings_.may_exit || settings_.may_abort ||
+      allowed_exits.AllowAt(env().Now()))
+    return;
+  Note(CaveatKind::kAborts, "");
+  env().Log("{} aborts with {}", aborted.program.path, how);
 }
 
 // A master that replaces its workers, or a shell around the server, would hide their crashes. The

@@ -231,6 +231,13 @@ class HuntCaveats {
     }
   }
 
+  // An endless driver or an unreached assertion is only thin coverage, unless it is all there is.
+  void AddNothingJudged() {
+    const auto notes = totals_.notes.Of(CaveatKind::kNothingJudged);
+    if (!notes.empty() && notes[0].met == 0 && totals_.answers.answered == 0)
+      Add(CaveatKind::kNothingJudged);
+  }
+
   void AddTooFewRuns() {
     constexpr std::uint64_t kEnough = 100;
     const bool has_timed_out = conditions_.has_time_limit && summary_.state.ended &&
@@ -436,6 +443,7 @@ std::vector<Caveat> CaveatsOfRuns(const HuntSummary& summary, const CommandOfSee
     caveats.AddUnjudged();
     caveats.AddHalted();
     caveats.AddSkippedExams();
+    caveats.AddNothingJudged();
     caveats.AddTooFewRuns();
     if (summary.outline().Has("load")) caveats.AddMissingLoad();
     caveats.AddIdle();

@@ -299,7 +299,8 @@ def test_a_full_disk_excuses_an_abort_but_no_fault(folder, signal_name, expected
     [
         ("sh -c 'kill -SEGV $$'", True, 1),
         ("sh -c 'kill -ABRT $$'", False, 1),
-        ("sh -c 'kill -ABRT $$'", True, 0),
+        ("sh -c 'kill -ABRT $$'", True, 4),
+        ("sh -c 'sleep 1; mkdir a || kill -ABRT $$'", True, 0),
         ("sh -c 'sleep 1; mkdir a || kill -ABRT $$'", False, 0),
         ("sleep 9 & kill -ABRT $!", False, 0),
         ("python3 -SX faulthandler -c 'import time;time.sleep(9)' & sleep 1; kill -6 $!", False, 0),

@@ -74,26 +74,46 @@ def test_no_failure_goes_unheard(tmp_path, script):
     assert code == 1 and "sum" in said, said
 
 
-def test_two_assertions_that_are_no_json_are_named_as_unread(tmp_path):
-    both = reports(line_of("always", True) + "," + line_of("always", False))
-    code, said = hunt(cluster(tmp_path, f"{both}; {IDLE}"))
-    assert code == 0 and "some assertions could not be read" in " ".join(said.split()), said
+@pytest.mark.parametrize(
+    "script",
+    [
+        reports(line_of("always", 0)),
+        reports(line_of("always", True) + "," + line_of("always", False)),
+        reports("{cut short"),
+        "printf {unended > $ANTITHESIS_SDK_LOCAL_OUTPUT",
+        f"exec 3> $ANTITHESIS_SDK_LOCAL_OUTPUT; printf '{line_of('always', 'no')}' >&3",
+    ],
+)
+def test_an_assertion_that_cannot_be_read_is_undecided(tmp_path, script):
+    option = cluster(tmp_path, f"{reports(line_of('always', True))}; {script}; {IDLE}")
+    for code, said in (
+        hunt(option, "--faults=none", runs=2),
+        stampede("replay", 1, option, "--faults=none"),
+        play(tmp_path, option, {"run": "1s"}, nodes=(1, 0)),
+    ):
+        assert code == 4 and "may have failed" in " ".join(said.split()), said
 
 
-def test_the_summary_names_what_never_came_true_and_what_is_unread(tmp_path):
+@pytest.mark.parametrize(("condition", "expected"), [(True, 0), (False, 4)])
+def test_a_line_that_is_cut_in_its_details(tmp_path, condition, expected):
+    line = line_of("always", condition, details="long")[:-5]
+    option = cluster(tmp_path, f"printf '{line}' > $ANTITHESIS_SDK_LOCAL_OUTPUT; {IDLE}")
+    code, said = hunt(option, runs=2)
+    assert code == expected, said
+
+
+def test_the_summary_names_what_never_came_true(tmp_path):
     lines = [
         line_of("sometimes", False, "a retry"),
         line_of("always", False, "only declared", hit=False),
         line_of("always", False, "optional rule", hit=False, must_hit=False),
         line_of("sometimes", False, "a late hit"),
         line_of("sometimes", True, "a late hit"),
-        "{cut short",
     ]
-    unended = "printf {unended > $ANTITHESIS_SDK_LOCAL_OUTPUT"
-    code, said = hunt(cluster(tmp_path, "; ".join([*map(reports, lines), unended, IDLE])))
-    said = " ".join(said.split())
-    assert code == 0
-    assert 'never were: "a retry", "only declared".' in said and '"{cut short", "{unended"' in said
+    for more, expected in ([], 4), ([line_of("always", True, must_hit=False)], 0):
+        code, said = hunt(cluster(tmp_path, "; ".join([*map(reports, lines + more), IDLE])))
+        said = " ".join(said.split())
+        assert code == expected and 'never were: "a retry", "only declared".' in said, said
 
 
 def test_setup_complete_is_ready_and_a_hit_is_a_mark(tmp_path):
@@ -141,8 +161,15 @@ def test_drivers_run_in_their_order_and_serial_ones_alone(tmp_path):
 
 
 def test_a_driver_that_never_ends(tmp_path):
-    code, said = hunt(cluster(tmp_path, drivers={"anytime_a": IDLE}))
-    assert code == 0 and 'never ran to completion: "anytime_a"' in " ".join(said.split()), said
+    for drivers, expected in (
+        ({"anytime_a": IDLE}, 4),
+        ({"anytime_a": f"{reports(line_of('reachability', True))}; {IDLE}"}, 4),
+        ({"anytime_a": f"{reports(line_of('always', True))}; {IDLE}"}, 0),
+        ({"anytime_a": IDLE, "eventually_b": "true"}, 0),
+    ):
+        code, said = hunt(cluster(tmp_path, drivers=drivers))
+        assert 'never ran to completion: "anytime_a"' in " ".join(said.split()), said
+        assert code == expected, said
     code, said = hunt(cluster(tmp_path, drivers={"eventually_a": IDLE}), "--no-shrink")
     assert code == 1 and "it has not ended after" in said, said
     drivers = {"parallel_driver_a": IDLE, "finally_a": "true"}

@@ -142,12 +142,29 @@ def test_a_finding_names_a_certificate_that_is_not_yet_valid(tmp_path, file, for
 
 
 @pytest.mark.parametrize(
-    ("end", "aborts"), [("exit 1", False), ("kill -ABRT $$", True), ("sh -c 'kill -5 $$'", True)]
+    ("end", "aborts"),
+    [
+        ("exit 2", False),
+        ("kill -ABRT $$", True),
+        ("sh -c 'kill -5 $$'", True),
+        ("trap 'exit 1' ABRT; kill -ABRT $$", True),
+        ("exit 101", True),
+    ],
 )
-def test_aborts_under_may_exit_are_counted(tmp_path, end, aborts):
-    option = cluster(tmp_path, f"sleep 0.2; {end}; sleep 99", {"may_exit": True})
-    code, said = hunt(option, "--faults=none", runs=3)
-    assert code == 0 and ("aborted in 3 runs" in " ".join(said.split())) == aborts, said
+def test_an_abort_under_may_exit_is_undecided(tmp_path, end, aborts):
+    script = f"sleep 0.2; {end}; sleep 99"
+    code, said = hunt(cluster(tmp_path, script, {"may_exit": True}), "--faults=none", runs=3)
+    assert code == 4 * aborts and ("aborted in 3 runs" in " ".join(said.split())) == aborts, said
     if aborts:
-        replay = shlex.split(re.search(r"Look at it: (.*)", said)[1])
-        assert "aborts with SIG" in stampede(*replay[1:])[1]
+        code, said = stampede(*shlex.split(re.search(r"Look at it: (.*)", said)[1])[1:])
+        assert code == 4 and "aborts with" in said, said
+        code, said = hunt(cluster(tmp_path, script, {"may_abort": True}), "--faults=none", runs=3)
+        assert code == 0 and "aborted" not in said, said
+
+
+def test_a_go_panic_under_may_exit_is_undecided(tmp_path):
+    (tmp_path / "main.go").write_text("package main\nvar p *int\nfunc main() { *p = 1 }\n")
+    subprocess.run(["go", "build", "-o", "node", "main.go"], cwd=tmp_path, check=True)
+    for key, expected in ("may_exit", 4), ("may_abort", 0):
+        code, said = hunt(cluster(tmp_path, ["./node"], {key: True}), "--faults=none", runs=1)
+        assert code == expected, said

@@ -49,7 +49,7 @@ def passed_on_linux(plan, folder):
 
 def passed_as_node(plan, paths, tests, folder):
     """A test that ends the run has failed. Another run takes those after it."""
-    role = {"name": "node", "command": ["python3", str(DRIVER), "plan.json"], "may_exit": True}
+    role = {"name": "node", "command": ["python3", str(DRIVER), "plan.json"], "may_abort": True}
     steps = [{"run": "1s"}, {"until": "r0 is serving", "within": "3600s"}]
     scenario = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "steps": steps}
     (folder / "scenario.json").write_text(json.dumps(scenario | {"expect": "pass"}))
