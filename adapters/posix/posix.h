@@ -29,7 +29,8 @@
 //   kReplicas               the only number of replicas that runs have
 //   kSyncsFail = false      hunts make no fsync fail
 //   kMayExit = true         the program is started again after any exit. Default: only after a
-//                           fault of its disk; any other exit is a finding
+//                           fault of its disk; any other exit is a finding. An abort or an
+//                           uncaught exception is still a finding
 //   Config                  settings for --set and CommandOf; default: `file_system`, and `defect`
 //   kName, enum class Defect, enum class Knob: as in core/protocol.h
 //

@@ -185,11 +185,11 @@ void LinkedProcess::Run(void* process) {
       const char* const what = exception.what();
       const Outside outside;
       self.env().Log("uncaught: {}", std::string(what));
-      self.Die("it throws " + NameOfType(&typeid(exception)));
+      self.Abort("it throws " + NameOfType(&typeid(exception)));
     } catch (...) {
       ForgetFrames(self.arena_.stack());
       const Outside outside;
-      self.Die("it throws " + NameOfType(abi::__cxa_current_exception_type()));
+      self.Abort("it throws " + NameOfType(abi::__cxa_current_exception_type()));
     }
   });
 }
@@ -283,6 +283,11 @@ void LinkedProcess::Exit(int status, Exits how) {
     FlushResources();
   }
   Die("it exits with status " + std::to_string(status & 255));
+}
+
+void LinkedProcess::Abort(const std::string& how) {
+  if (allowed_exits.AllowAt(env().Now())) Die(how);
+  Fail("the program keeps running: " + how);
 }
 
 bool LinkedProcess::Handle(int signal) {

@@ -77,6 +77,8 @@ class LinkedProcess final : public Process {
   // Runs the handler of the signal, or ignores it. Returns false if its action is the default.
   bool Handle(int signal);
   [[noreturn]] void Exit(int status, Exits how);
+  // Only a fault of its disk excuses this end. kMayExit does not.
+  [[noreturn]] void Abort(const std::string& how);
 
   void Keep(const void* held, std::unique_ptr<Resource> resource);
   // Flushes all of them, the newest first, as glibc does. Returns the last error, or 0.

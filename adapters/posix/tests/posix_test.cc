@@ -73,6 +73,11 @@ struct Probe {
   }
 };
 
+struct ProbeThatMayExit : Probe {
+  static constexpr std::string_view kName = "probe";
+  static constexpr bool kMayExit = true;
+};
+
 namespace {
 
 using testing::AllOf;
@@ -89,10 +94,11 @@ std::string Folder() {
                       testing::UnitTest::GetInstance()->current_test_info()->name());
 }
 
+template <class Program = Probe>
 Played RunProbe(const std::vector<const char*>& words) {
   static const auto& protocols = *[] {
     auto* registry = new ProtocolRegistry();
-    registry->Add(std::make_unique<TypedProtocolDriver<Posix<Probe>>>());
+    registry->Add(std::make_unique<TypedProtocolDriver<Posix<Program>>>());
     return registry;
   }();
   TheNotes().size = 0;
@@ -102,6 +108,7 @@ Played RunProbe(const std::vector<const char*>& words) {
 }
 
 // Without "stops_midway", a second run would try the file's ending, and write its notes too.
+template <class Program = Probe>
 Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"})",
             int replicas = 1, std::uint64_t seed = 0, bool in_process = false) {
   const std::string file = Folder() + ".json";
@@ -109,8 +116,8 @@ Played Play(const std::string& does, const std::string& steps = R"({"run": "1s"}
       R"({"protocol": "probe", "entropy": )", seed, R"(, "cluster": {"clients": 0, "replicas": )",
       replicas, R"(}, "options": {"does": ")", does, R"(", "seed": )", seed,
       R"(}, "expect": "pass", "stops_midway": true, "steps": [)", steps, "]}");
-  if (in_process) return RunProbe({"probe", "run", file.c_str(), "--in-process"});
-  return RunProbe({"probe", "run", file.c_str()});
+  if (in_process) return RunProbe<Program>({"probe", "run", file.c_str(), "--in-process"});
+  return RunProbe<Program>({"probe", "run", file.c_str()});
 }
 
 // A failing scenario is run once more, to explain it.
@@ -218,6 +225,12 @@ TEST(Program, MayStartAsDaemonsDo) {
 
 TEST(Program, LosesNothingByACallThatGetsNoDescriptor) {
   EXPECT_EQ(Play("no-descriptors").notes, "r0: EMFILE\nr0: EMFILE\nr0: given\nr0: 99\n");
+}
+
+TEST(Program, ThatMayExitMayNotAbortOrThrow) {
+  EXPECT_EQ(Play<ProbeThatMayExit>("errx").code, 0);
+  EXPECT_EQ(Play<ProbeThatMayExit>("aborts").code, 1);
+  EXPECT_EQ(Play<ProbeThatMayExit>("throws").code, 1);
 }
 
 TEST(Program, ThatEndsOrLeavesTheSimulationIsAFinding) {

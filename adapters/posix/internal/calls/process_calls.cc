@@ -24,12 +24,12 @@ Result Exit(LinkedProcess& process, int status) {
   process.Exit(status, kHow);
 }
 Result Abort(LinkedProcess& process) {
-  process.Die("it aborts");
+  process.Abort("it aborts");
 }
 Result FailAssertion(LinkedProcess& process, const char* assertion, const char* file,
                      unsigned line) {
   process.env().Log("the assertion in {}:{} fails", std::string(file), line);
-  process.Die("its assertion fails: " + std::string(assertion));
+  process.Abort("its assertion fails: " + std::string(assertion));
 }
 template <LinkedProcess::ExitHandlers LinkedProcess::*kList>
 Result AtExit(LinkedProcess& process, void (*handler)(void*), void* argument) {
