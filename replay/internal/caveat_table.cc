@@ -127,7 +127,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "No node reported a `vote`, so durable-term checked only terms.", "", FromNotes::kNeverMet},
     {CaveatKind::kUnclearTerm, "unclear term", kUndecided,
      "durable-term cannot tell the term of these messages, which a node sent before it reported a new term in the same "
-     "step: $0. If they belong to the new term, the node took back a term or a vote. Put `term` in the body, or store "
+     "step: $0. If they belong to the new term, the node took back a term or a vote. Put `term` in a JSON body, or store "
      "and report a new term before the step sends anything.",
      "the term of some messages was unclear", FromNotes::kListed},
     {CaveatKind::kUnreadAssertion, kRealWorld, kUndecided,

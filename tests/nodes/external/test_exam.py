@@ -105,6 +105,7 @@ def test_a_correct_system_passes(words, options):
         "tells-first-in-a-number",
         "tells-first-in-a-ballot",
         "tells-first-in-bytes",
+        "tells-first-in-described-bytes",
         "tells-first-and-reports-last",
     ],
 )
@@ -112,7 +113,8 @@ def test_durable_term_is_undecided_if_it_depends_on_the_term_of_a_message(varian
     node = system("terms", variant)
     code, said = hunt_until(node, 40, *THREE)
     assert code == 4 and "durable-term cannot tell the term of" in said, said
-    assert stampede(*shlex.split(said.split("Replay it:")[1].splitlines()[0])[1:])[0] == 4
+    replay = shlex.split(said.split("Replay it:")[1].splitlines()[0])[1:]
+    assert stampede(*replay, "--log=debug")[0] == 4
     # Without a restart, both terms give the same result.
     code, said = hunt_until(node, 3, *CALM)
     assert code == 0 and "cannot tell" not in said, said

@@ -269,6 +269,8 @@ class Terms(Ticking):
         }
         if BUG in early:
             self.env.broadcast("Gossip", early[BUG])
+        if BUG == "tells-first-in-described-bytes":
+            self.env.send((self.env.id + 1) % 3, "Gossip", b"", describe=lambda: {"term": new})
         orders = {
             "tells-first": (self.report, tell, self.keep),
             "tells-first-and-reports-last": (tell, self.keep, self.report),
