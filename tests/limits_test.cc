@@ -118,7 +118,7 @@ TEST_F(Limits, OfALineOfAHistory) {
                                     std::string(bytes - own - format.after.size(), 'x') +
                                     format.after + format.end);
     };
-    Run("check " + file(kMost), 0);
+    Run("check " + file(kMost), format.name == "h.csv" ? 0 : 4);  // only that one has an answer
     EXPECT_THAT(Refused("check " + file(kMost + 1)), HasSubstr("16 MiB")) << format.name;
   }
 }
@@ -172,9 +172,9 @@ TEST_F(LargeLimits, OfAFileThatIsJustWithin) {
   const std::string file = WriteLarge("h.jsonl", std::size_t{1} << 30, [&](std::size_t i) {
     return i == 0 ? operation + "\n" : empty;
   });
-  Run("check " + file, 0);
+  Run("check " + file, 4);  // the read has no answer
   ASSERT_EQ(std::system(("gzip -1 " + file).c_str()), 0);
-  Run("check " + file + ".gz", 0);
+  Run("check " + file + ".gz", 4);
   const std::string beyond = WriteLarge("b.jsonl", (std::size_t{1} << 30) + 1, [&](std::size_t i) {
     return i == 0 ? operation + "\n" : empty;
   });

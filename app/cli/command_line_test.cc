@@ -412,7 +412,7 @@ TEST(CommandLine, ACheckTakesItsMeaningFromOptions) {
   EXPECT_EQ(Stampede("check " + folder + "F08a-time-order-false-violation.jsonl --strict").code, 2);
   for (const std::string file : {"F10a-empty.jsonl", "F10b-nothing-was-observed.jsonl"}) {
     const Result result = Stampede("check " + folder + file);
-    EXPECT_EQ(result.code, file == "F10a-empty.jsonl" ? 4 : 0);
+    EXPECT_EQ(result.code, 4);
     EXPECT_THAT(result.out, HasSubstr("nothing was observed"));
     EXPECT_EQ(Stampede("check " + folder + file + " --require-observations").code, 4);
   }

@@ -2,7 +2,7 @@ stampede_library(histories
   HEADERS
     consistency.h datum.h explanation.h hints.h history_check.h history_reader.h history_text.h model_description.h
     offline_checker.h origins.h own_model.h shipped_types.h
-    ask/column_names.h ask/questions.h ask/skipped_columns.h
+    ask/column_names.h ask/questions.h ask/skipped_columns.h ask/survey.h
     internal/operation_text.h
     levels/level_checks.h levels/order_graph.h levels/sessions.h
     models/direct_calls.h models/direct_rules.h models/object_models.h models/own_calls.h models/unique_containers.h
@@ -12,7 +12,7 @@ stampede_library(histories
   SOURCES
     consistency.cc datum.cc explanation.cc hints.cc history_check.cc history_reader.cc
     history_text.cc model_description.cc offline_checker.cc origins.cc shipped_types.cc
-    ask/column_names.cc ask/questions.cc ask/skipped_columns.cc internal/operation_text.cc
+    ask/column_names.cc ask/questions.cc ask/skipped_columns.cc ask/survey.cc internal/operation_text.cc
     levels/causal.cc levels/order_graph.cc levels/sequential.cc levels/session_guarantees.cc levels/sessions.cc
     levels/unanswered_cas.cc
     models/direct_rules.cc models/object_models.cc models/own_calls.cc models/queue_and_stack_models.cc models/set_model.cc

@@ -198,6 +198,35 @@ class ListSigns {
   bool fits_only_lists_ = false;
 };
 
+// Counts the reads, until one has an answer.
+class UnansweredReads {
+ public:
+  void Add(const Record& record) {
+    if (has_answer_ || record.nemesis) return;
+    const bool reads = IsAnswered(record.function) || record.function == "drain" ||
+                       ParseFunction(record.function) == Function::kContains ||
+                       HasReadStep(record.value);
+    const bool is_open = open_.erase(record.process) > 0;
+    if (reads && SameWord(record.type, "invoke")) open_.insert(record.process);
+    count_ += reads && (!is_open || SameWord(record.type, "invoke")) ? 1 : 0;
+    // An answer need not repeat its function.
+    has_answer_ = SameWord(record.type, "ok") && (reads || (is_open && record.function.empty()));
+  }
+  std::uint64_t count() const { return has_answer_ ? 0 : count_; }
+
+ private:
+  static bool HasReadStep(const Datum& steps) {
+    return std::ranges::any_of(steps.items, [](const Datum& step) {
+      return step.is_list() && !step.items.empty() &&
+             (ParseFunction(step.items[0].text) == Function::kRead || HasReadStep(step));
+    });
+  }
+
+  std::set<std::string> open_;  // processes
+  std::uint64_t count_ = 0;
+  bool has_answer_ = false;
+};
+
 // Nothing can tell a key that holds this value from an absent one, so writing it is a delete.
 void ClearAbsent(const std::string& absent, Record& record) {
   const auto clear = [&absent](Datum& value) {
@@ -222,6 +251,7 @@ class Reading {
     passed_over_.clear();
     some_ = false;
     guesses_ = {};
+    reads_ = {};
     const auto notice = [&](Record& record) {
       some_ = true;
       if (options_.columns.size() + options_.operations.size() > 0 && record.call == 0 &&
@@ -241,6 +271,7 @@ class Reading {
       }
       if (options_.absent.has_value()) ClearAbsent(*options_.absent, record);
       if (!record.nemesis && !SameWord(record.type, "invoke")) NoteEnd(record);
+      reads_.Add(record);
       return sink(record);
     };
     switch (format_) {
@@ -324,7 +355,6 @@ class Reading {
     guesses_.ties = take(kTies, true);
     guesses_.unordered_ties = take(kUnorderedTies, true);
     guesses_.client_orders = take(kClientOrders, true);
-    guesses_.has_backward_times = take(kBackwardTimes, true) > 0;
     guesses_.omits_answers = take(kReadsWithoutValue, true) > 0;
     guesses_.lacks_outputs = take(kReadsWithoutOutput, true) > 0;
     guesses_.has_silent_cas = take(kSilentFailures, true) > 0 && options_.compared.empty();
@@ -333,6 +363,7 @@ class Reading {
     recorded.guesses = guesses_;
     recorded.skipped_reads =
         take(kUnansweredReads, true) + take(kRangeReads, false) + take(kOldReads, false);
+    if (reads_.count() > 0) passed_over_[std::string(kBlindReads)] = reads_.count();
     recorded.passed_over = passed_over_;
     for (const auto& named : options_.columns) {
       std::erase_if(recorded.passed_over, [&](const auto& entry) {
@@ -390,6 +421,7 @@ class Reading {
   std::vector<std::string> notes_;
   bool some_ = false;
   RecordedHistory::Guesses guesses_;
+  UnansweredReads reads_;
 };
 
 using MakeInterpreter = absl::FunctionRef<std::unique_ptr<RecordInterpreter>(const Dialect&)>;
@@ -410,8 +442,8 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordTaker tak
     place.process = processes.try_emplace(record.process, number).first->second;
     place.call = record.call;
     place.invokes = SameWord(record.type, "invoke");
-    place.index = record.index;
-    place.time = record.time;
+    if (record.has_index) place.index = record.index;
+    if (record.has_time || record.call != 0) place.time = record.time;
     records.Add(record);
     return absl::OkStatus();
   });
@@ -426,6 +458,7 @@ absl::Status InterpretSorted(Reading& reading, LineOrder& order, RecordTaker tak
   for (const PlacedRecord& place : places) {
     records.Read(place.record, record);
     record.call = place.call;
+    record.time = place.time.value_or(record.time);
     if (auto added = take(record, reading.passed_over()); !added.ok()) {
       return InLine(record.line, added);
     }
@@ -471,6 +504,7 @@ absl::Status TakeInOrder(Reading& reading, const ReadOptions& options,
   recorded.order = order.order();
   recorded.out_of_order = order.late();
   recorded.notes = order.Notes();
+  order.CountDoubts(reading.passed_over());
   return status;
 }
 

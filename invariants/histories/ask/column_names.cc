@@ -204,6 +204,16 @@ std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions
   return warnings;
 }
 
+bool HasColumnsOfHistory(std::string_view text) {
+  int functions = 0, times = 0, events = 0;
+  for (const auto& [name, cells] : SampleColumns(text)) {
+    functions += 2 * cells.functions > cells.all ? 1 : 0;
+    times += 2 * cells.times > cells.all ? 1 : 0;
+    events += cells.calls > 0 && cells.calls < cells.all ? 1 : 0;
+  }
+  return functions > 0 && (times >= 2 || events > 0);
+}
+
 bool MayBeHistory(std::string_view text, const ReadOptions& options) {
   if (LooksLikeHistory(text)) return true;
   ReadOptions named = options;

@@ -20,6 +20,9 @@ std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions
 // Like LooksLikeHistory, but also true if given or suggested columns make the table readable.
 bool MayBeHistory(std::string_view text, const ReadOptions& options);
 
+// Whether a table has a column of operations, and two of times or one of events, by any names.
+bool HasColumnsOfHistory(std::string_view text);
+
 }  // namespace stampede::internal
 
 #endif  // STAMPEDE_HISTORIES_ASK_COLUMN_NAMES_H_

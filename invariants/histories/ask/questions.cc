@@ -11,6 +11,7 @@
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/outcome.h"
 #include "stampede/histories/read/readers.h"
+#include "stampede/histories/read/ties.h"
 
 namespace stampede::internal {
 namespace {
@@ -465,21 +466,34 @@ constexpr const char* kOnlyInFileOrder =
     "the order of the file, and passes if they may overlap. Give --order line for the first, or "
     "--order time for the second";
 
-// Returns a reading that fails because of the order of the file.
-std::optional<ReadOptions> FindFailingClientOrder(ReadOptions options,
-                                                  const RecordedHistory& strictest, Judge judge) {
-  // One reading is enough, unless clients share a scope. Only a short log can afford one for each.
-  constexpr std::uint64_t kMaxEvents = 50'000;
-  const std::uint64_t affordable = kMaxEvents / (strictest.history.lines.size() + 1);
-  const std::uint64_t readings =
-      std::min(strictest.guesses.client_orders, std::clamp<std::uint64_t>(affordable, 1, 64));
-  for (std::uint32_t order = 1; order <= readings; ++order) {
+// Looks for a reading that fails because a client made its calls in the order of the file.
+TieReading TryClientOrders(ReadOptions options, const RecordedHistory& strictest, Judge judge) {
+  // One reading is enough, unless clients share a scope.
+  constexpr std::uint64_t kMaxEvents = 20'000'000;
+  const std::uint64_t affordable = 1 + kMaxEvents / (strictest.history.lines.size() + 1);
+  for (std::uint32_t order = 1; order <= strictest.guesses.client_orders; ++order) {
     options.tie_order = order;
-    const auto judged = judge(options);
-    if (!judged.ok() || judged->verdict == Verdict::kUnknown) break;
-    if (judged->verdict == Verdict::kViolation) return options;
+    const auto judged = order <= affordable ? judge(options) : absl::CancelledError();
+    if (!judged.ok() || judged->verdict == Verdict::kUnknown) {
+      return {std::nullopt, /*is_undecided=*/true,
+              "the verdict may depend on a tie: the check did not finish for each client's own "
+              "order. Give --order time if operations with equal times may overlap"};
+    }
+    if (judged->verdict == Verdict::kOk) continue;
+    if (options.order == HistoryOrder::kLine) {
+      return {std::move(options), /*is_undecided=*/false,
+              "the verdict depends on a tie: with --order line, each client has made its calls "
+              "with equal times in the order of the file"};
+    }
+    // For events, --order line would also order the lines of different clients.
+    return {std::nullopt, /*is_undecided=*/true,
+            strictest.out_of_order == 0
+                ? kOnlyInFileOrder
+                : "the verdict depends on a tie: the history fails if each client made its calls "
+                  "with equal times in the order of the file. Log finer times, or give --order "
+                  "time if they may overlap"};
   }
-  return std::nullopt;
+  return {};
 }
 
 // A list of events that needs no sorting is first read in the order of its lines.
@@ -500,6 +514,32 @@ TieReading SettleTiesOfViolation(ReadOptions options, const RecordedHistory& fai
 
 }  // namespace
 
+TieReading SettleOrder(const ReadOptions& options, const Interpretation& first, Judge judge) {
+  const RecordedHistory& file = first.file;
+  const bool passes = first.verdict == Verdict::kOk;
+  ReadOptions other = options;
+  std::string note;
+  if (file.passed_over.contains(kUnusedTimes)) {
+    other.order = HistoryOrder::kTime;
+    note =
+        "the verdict depends on whether the lines or the times give the order. Give --order "
+        "line or --order time";
+  } else if (file.passed_over.contains(kMissingTimes)) {
+    const std::string field = file.order == HistoryOrder::kIndex ? "index" : "time";
+    // Events that need no sorting were read in the order of their lines, and others leniently.
+    const bool is_by_line = !IsTable(file) && file.out_of_order == 0 && !options.order.has_value();
+    if (is_by_line == passes) return {};
+    if (is_by_line) other.order = file.order;
+    if (passes) other.tie_order = 0;
+    note = "the verdict depends on the " + field + " that a line lacks. Add it, or give --order " +
+           field + " to allow any" + (is_by_line ? ", or --order line if that order is true" : "");
+  }
+  if (note.empty() || first.verdict == Verdict::kUnknown) return {};
+  const auto judged = judge(other);
+  if (!judged.ok() || judged->verdict == first.verdict) return {};
+  return {passes ? std::nullopt : std::optional(other), /*is_undecided=*/true, note};
+}
+
 TieReading SettleTies(const ReadOptions& options, const Interpretation& first, bool has_real_time,
                       Judge judge) {
   if (first.verdict == Verdict::kViolation)
@@ -514,15 +554,10 @@ TieReading SettleTies(const ReadOptions& options, const Interpretation& first, b
   const auto strictest = judge(stricter);
   const Verdict verdict = strictest.ok() ? strictest->verdict : Verdict::kUnknown;
   if (verdict == Verdict::kOk && (guesses.unordered_ties == 0 || !has_real_time)) return {};
-  const bool is_declared = options.order == HistoryOrder::kLine;
   // The strictest order includes that of each client.
-  if (strictest.ok() && verdict != Verdict::kOk && (is_declared || !guesses.has_backward_times)) {
-    if (auto failing = FindFailingClientOrder(stricter, strictest->file, judge)) {
-      if (!is_declared) return {std::nullopt, /*is_undecided=*/true, kOnlyInFileOrder};
-      return {std::move(failing), /*is_undecided=*/false,
-              "the verdict depends on a tie: with --order line, each client has made its calls "
-              "with equal times in the order of the file"};
-    }
+  if (strictest.ok() && verdict != Verdict::kOk) {
+    if (TieReading found = TryClientOrders(stricter, strictest->file, judge); !found.note.empty())
+      return found;
   }
   return {.note = std::string(verdict == Verdict::kViolation
                                   ? "ties decide this verdict: the history fails if each return "

@@ -47,13 +47,15 @@ Inquiry Inquire(std::string_view text, const ReadOptions& options,
 // such an order, but only the user knows that it is true, and says so with ReadOptions::order.
 struct TieReading {
   std::optional<ReadOptions> options = {};  // the reading to report; unset: the first one
-  bool is_undecided = false;                // it passes, but fails in the order of the file
+  bool is_undecided = false;                // it passes in one order, and may fail in another
   std::string note = {};                    // empty if ties do not matter
 };
 // `first` is the result of `judge(options)`. `has_real_time`: the level compares times across
 // clients.
 TieReading SettleTies(const ReadOptions& options, const Interpretation& first, bool has_real_time,
                       Judge judge);
+// The same for lines that lack a time or an index, and for times that the format does not use.
+TieReading SettleOrder(const ReadOptions& options, const Interpretation& first, Judge judge);
 
 }  // namespace stampede::internal
 

@@ -33,6 +33,7 @@ struct OpenCall {
 absl::Status JoinEvents(absl::FunctionRef<absl::Status(RowVisitor)> rows, OperationVisitor visit) {
   using enum CallField;
   std::map<std::string, OpenCall> open;
+  std::optional<bool> has_times;
   const auto abandon = [&](const OpenCall& call) {
     CallFields fields = call.Fields();
     return visit(fields, call.line, call.line);
@@ -40,7 +41,10 @@ absl::Status JoinEvents(absl::FunctionRef<absl::Status(RowVisitor)> rows, Operat
   auto status = rows([&](CallFields& fields, std::uint32_t line) {
     if (fields[kEvent] == nullptr) return visit(fields, line, line);
     const Datum place = Datum::Number(line);  // without times, the lines give the order
-    if (fields[kCall] == nullptr) fields[kCall] = &place;
+    const bool has_time = fields[kCall] != nullptr;
+    if (std::exchange(has_times, has_time) == !has_time)
+      return absl::InvalidArgumentError("either all calls and returns need a time, or none");
+    if (!has_time) fields[kCall] = &place;
     const std::string event = CellText(fields[kEvent]);
     const std::string name = CellText(fields[kClient]) + "\n" + CellText(fields[kId]);
     const auto earlier = open.extract(name);

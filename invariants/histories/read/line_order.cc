@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "stampede/core/enum_names.h"
@@ -39,6 +40,41 @@ absl::Status NumberCalls(const PackedRecords& records, std::vector<PlacedRecord>
   return absl::OkStatus();
 }
 
+// Gives a time to each line of one process that has none. Returns false if no line has one.
+// The line lies between its neighbors: as far out as possible, or with `is_strict` as far in.
+bool FillTimes(std::span<PlacedRecord* const> lines, bool is_strict) {
+  const auto has_time = [](const PlacedRecord* line) { return line->time.has_value(); };
+  if (std::ranges::none_of(lines, has_time)) return false;
+  RecordTime before = {std::numeric_limits<std::int64_t>::min()};
+  auto next = lines.begin();
+  for (auto line = lines.begin(); line != lines.end(); ++line) {
+    next = std::find_if(std::max(line, next), lines.end(), has_time);
+    const RecordTime after =
+        next == lines.end() ? RecordTime{std::numeric_limits<std::int64_t>::max()} : *(*next)->time;
+    const RecordTime time = next == line || (*line)->invokes == is_strict ? after : before;
+    if (next == line || is_strict) before = time;
+    (*line)->time = time;
+  }
+  return true;
+}
+
+absl::Status FillTimes(const PackedRecords& records, const ReadOptions& options, HistoryOrder field,
+                       std::vector<PlacedRecord>& places) {
+  std::map<std::uint32_t, std::vector<PlacedRecord*>> processes;
+  for (PlacedRecord& place : places) processes[place.process].push_back(&place);
+  for (const auto& [process, lines] : processes) {
+    if (FillTimes(lines, options.tie_order == 0U)) continue;
+    Record record;
+    records.Read(lines.front()->record, record);
+    return InLine(record.line,
+                  absl::InvalidArgumentError("no line of process " + Excerpt(record.process) +
+                                             " has the " + std::string(EnumName(field)) +
+                                             " that orders the others. If the lines are in their "
+                                             "true order, give --order line"));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 void LineOrder::Track::Add(bool has, bool is_late, std::uint32_t line) {
@@ -51,6 +87,8 @@ void LineOrder::Add(const Record& record) {
   if (record.nemesis || record.call != 0) return;
   by_index_.Add(record.has_index, record.has_index && record.index < last_index_, record.line);
   if (record.has_index) last_index_ = std::max(last_index_, record.index);
+  invokes_have_index_ =
+      invokes_have_index_ || (record.has_index && SameWord(record.type, "invoke"));
   const bool is_late = record.has_time && record.time < last_time_;
   by_time_.Add(record.has_time, is_late, record.line);
   invokes_late_ = invokes_late_ || (is_late && SameWord(record.type, "invoke"));
@@ -71,14 +109,14 @@ absl::Status LineOrder::Decide() {
     order_ = *asked_;
     const Track* const track = Used();
     if (order_ == HistoryOrder::kTime && !times_.ok()) return times_;
-    if (track == nullptr || track->without == 0) return absl::OkStatus();
+    if (track == nullptr || track->without == 0 || track->with > 0) return absl::OkStatus();
     return absl::InvalidArgumentError("it cannot be ordered by " + std::string(EnumName(order_)) +
-                                      ", which " + std::to_string(track->without) +
-                                      " of its lines do not have");
+                                      ", which its lines do not have");
   }
-  order_ = by_index_.all()                ? HistoryOrder::kIndex
-           : has_times_ && by_time_.all() ? HistoryOrder::kTime
-                                          : HistoryOrder::kLine;
+  order_ = has_times_ && by_time_.with > 0 ? HistoryOrder::kTime : HistoryOrder::kLine;
+  const bool has_all_times = has_times_ && by_time_.all();
+  if (by_index_.all() || (by_index_.with > 0 && invokes_have_index_ && !has_all_times))
+    order_ = HistoryOrder::kIndex;
   return order_ == HistoryOrder::kTime ? times_ : absl::OkStatus();
 }
 
@@ -96,7 +134,9 @@ absl::Status LineOrder::CheckFields(const std::vector<PlacedRecord>& places) {
   if (order_ == HistoryOrder::kIndex && late() > 0) {
     std::vector<std::int64_t> indexes;
     indexes.reserve(places.size());
-    for (const PlacedRecord& place : places) indexes.push_back(place.index);
+    for (const PlacedRecord& place : places) {
+      if (place.index.has_value()) indexes.push_back(*place.index);
+    }
     std::sort(indexes.begin(), indexes.end());
     if (std::adjacent_find(indexes.begin(), indexes.end()) != indexes.end()) {
       const auto status = Ignore(HistoryOrder::kIndex, "several lines have the same index");
@@ -104,7 +144,7 @@ absl::Status LineOrder::CheckFields(const std::vector<PlacedRecord>& places) {
     }
   }
   if (order_ != HistoryOrder::kTime || late() == 0 || invokes_late_) return absl::OkStatus();
-  std::map<std::uint32_t, RecordTime> invoked;  // by process
+  std::map<std::uint32_t, std::optional<RecordTime>> invoked;  // by process
   for (const PlacedRecord& place : places) {
     if (place.invokes) {
       invoked[place.process] = place.time;
@@ -118,6 +158,10 @@ absl::Status LineOrder::CheckFields(const std::vector<PlacedRecord>& places) {
 std::uint64_t LineOrder::late() const {
   return Used() == nullptr ? 0 : Used()->late;
 }
+bool LineOrder::sorts() const {
+  return late() > 0 || (asked_ == HistoryOrder::kTime && by_time_.with > 0) ||
+         (asked_ == HistoryOrder::kIndex && by_index_.without > 0);
+}
 std::uint32_t LineOrder::first_late() const {
   return Used() == nullptr ? 0 : Used()->first_late;
 }
@@ -130,8 +174,7 @@ std::vector<std::string> LineOrder::Notes() const {
     if (order_ == other || track.late == 0) return;
     const std::string name(EnumName(other));
     notes.push_back("line " + std::to_string(track.first_late) + " has a " + name +
-                    " before that of a line above it: " + used +
-                    (track.all() ? " (--order " + name + ")" : ", as some lines have no " + name));
+                    " before that of a line above it: " + used + " (--order " + name + ")");
   };
   for (const std::string& why : ignored_) notes.push_back(why + ": " + used);
   note(HistoryOrder::kIndex, by_index_);
@@ -139,32 +182,46 @@ std::vector<std::string> LineOrder::Notes() const {
   return notes;
 }
 
+void LineOrder::CountDoubts(PassedOver& counts) const {
+  if (Used() != nullptr && Used()->without > 0)
+    counts[std::string(kMissingTimes)] = Used()->without;
+  if (Used() == nullptr && !asked_.has_value() && by_time_.late > 0)
+    counts[std::string(kUnusedTimes)] = by_time_.late;
+}
+
 absl::Status LineOrder::Sort(const PackedRecords& records, const ReadOptions& options,
                              std::vector<PlacedRecord>& places, PassedOver& counts) const {
-  // Ties keep their line order.
-  const auto sort_by = [&places](const auto& compare) {
-    std::sort(places.begin(), places.end(), [&](const PlacedRecord& a, const PlacedRecord& b) {
-      const auto order = compare(a, b);
-      return order != 0 ? order < 0 : a.record < b.record;
-    });
-  };
-  if (order_ == HistoryOrder::kIndex) {
-    sort_by([](const auto& a, const auto& b) { return a.index <=> b.index; });
-    return absl::OkStatus();
+  const bool by_index = order_ == HistoryOrder::kIndex;
+  for (PlacedRecord& place : places) {
+    if (by_index) place.time = place.index ? std::optional(RecordTime{*place.index}) : std::nullopt;
   }
-  sort_by([](const auto& a, const auto& b) { return a.time <=> b.time; });
-  if (auto status = NumberCalls(records, places); !status.ok()) return status;
+  // Only the order of its process's lines tells where a line without the field belongs.
+  const bool is_partial = Used()->without > 0;
+  if (is_partial) {
+    if (auto status = NumberCalls(records, places); !status.ok()) return status;
+    if (auto status = FillTimes(records, options, order_, places); !status.ok()) return status;
+  }
+  std::sort(places.begin(), places.end(), [](const PlacedRecord& a, const PlacedRecord& b) {
+    const auto order = *a.time <=> *b.time;
+    return order != 0 ? order < 0 : a.record < b.record;
+  });
+  if (by_index) return absl::OkStatus();
+  if (auto status = is_partial ? absl::OkStatus() : NumberCalls(records, places); !status.ok())
+    return status;
   std::vector<TimedEvent> events;
   events.reserve(places.size());
+  std::vector<std::uint32_t> keys(places.size() + 1);  // by call: an answer may omit its key
   Record record;
   for (const PlacedRecord& place : places) {
-    records.Read(place.record, record);
-    const auto key = static_cast<std::uint32_t>(std::hash<std::string>()(record.key));
+    std::uint32_t& key = keys[place.call];
+    if (place.invokes) {
+      records.Read(place.record, record);
+      key = static_cast<std::uint32_t>(std::hash<std::string>()(record.key));
+    }
     events.push_back(
-        {place.time, place.record, place.call, place.process + 1, key, !place.invokes});
+        {*place.time, place.record, place.call, place.process + 1, key, !place.invokes});
   }
   SortByTime(events, options, counts);
-  if (late() > 0) counts[std::string(kBackwardTimes)] = 1;
   for (std::size_t i = 0; i < events.size(); ++i) {
     const TimedEvent& event = events[i];
     places[i] = {event.record, event.client - 1, event.call, !event.ends, 0, event.time};

@@ -20,24 +20,22 @@ struct PlacedRecord {
   std::uint32_t process = 0;  // a number that stands for the process name
   std::uint32_t call = 0;     // the value to assign to Record::call
   bool invokes = false;
-  std::int64_t index = 0;
-  RecordTime time;
+  std::optional<std::int64_t> index;
+  std::optional<RecordTime> time;
 };
 
 // Examines a file's records in line order and chooses the field that orders the history.
 class LineOrder {
  public:
-  // `asked` is the user's choice. The default is `index` if all lines have one, else `time` if
-  // `has_times` and all lines have one, else line order.
+  // `asked` is the user's choice. The default is `index`, else `time` if `has_times`, else line
+  // order. A field that all lines have comes before one that only some have.
   LineOrder(std::optional<HistoryOrder> asked, bool has_times)
       : asked_(asked), has_times_(has_times) {}
 
   void Add(const Record& record);
 
-  // Whether sorting may be needed: all lines have an index or a time, and it is out of order.
-  bool may_sort() const {
-    return (by_index_.late > 0 && by_index_.all()) || (by_time_.late > 0 && by_time_.all());
-  }
+  // Whether sorting may be needed: an index or a time is out of order.
+  bool may_sort() const { return by_index_.late > 0 || by_time_.late > 0; }
 
   // Chooses order(); call after the last record. Fails if the file lacks the requested field.
   absl::Status Decide();
@@ -47,14 +45,16 @@ class LineOrder {
   HistoryOrder order() const { return order_; }
   // The number of lines that are out of order by order().
   std::uint64_t late() const;
-  // Whether Sort() is needed: a line is late, or the user has asked that only times count.
-  bool sorts() const { return late() > 0 || (asked_ == HistoryOrder::kTime && by_time_.all()); }
+  // Whether Sort() is needed: a line is late, or the user has asked that the lines do not count.
+  bool sorts() const;
   // The number of the first such line.
   std::uint32_t first_late() const;
   // Notes for the user about an index or time that disagrees with order(), or was ignored.
   std::vector<std::string> Notes() const;
+  // Adds kMissingTimes and kUnusedTimes of ties.h.
+  void CountDoubts(PassedOver& counts) const;
 
-  // Sorts `places` by order(). See ties.h for equal times.
+  // Sorts `places` by order(). See ties.h for equal and missing times.
   absl::Status Sort(const PackedRecords& records, const ReadOptions& options,
                     std::vector<PlacedRecord>& places, PassedOver& counts) const;
 
@@ -80,8 +80,10 @@ class LineOrder {
   std::int64_t last_index_ = std::numeric_limits<std::int64_t>::min();
   RecordTime last_time_{std::numeric_limits<std::int64_t>::min(), 0, RecordTime::Kind::kNumber};
   TimeKinds kinds_;
-  absl::Status times_;                // an error if the times are not comparable
-  bool invokes_late_ = false;         // some invocation has a time before that of a line above it
+  absl::Status times_;         // an error if the times are not comparable
+  bool invokes_late_ = false;  // some invocation has a time before that of a line above it
+  bool invokes_have_index_ =
+      false;  // an index of only answers is something else, as of a log entry
   std::vector<std::string> ignored_;  // reasons for ignoring the index or the time
   HistoryOrder order_ = HistoryOrder::kLine;
 };

@@ -496,13 +496,17 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
     end.value.Clear();
     status = ApplyReason(output->text, options, invocation.has_version, end);
   }
+  const bool lacks_time = !*has_returned && status.ok() && end.type == "ok" &&
+                          end.doubt == Doubt::kNone &&
+                          (HasStatus(ending) || (reads && HasAnswer(end)));
+  if (lacks_time) Count(kMissingTimes, passed_over);
   if (reads && (end.type != "ok" || !*has_returned)) Count(kUnansweredReads, passed_over);
-  if (!*has_returned) {
+  if (lacks_time && options.tie_order == 0U) {
+    end.time = invocation.time;
+  } else if (!*has_returned) {
     // A failed operation did not happen, so it needs no return time.
     if (end.doubt != Doubt::kMayHaveHappened || reads) end.doubt = Doubt::kNone;
     if (status.ok() && end.type == "fail") return status;
-    if (HasAnswer(end) && end.type == "ok")
-      Count("answers without a time of their return", passed_over);
     end.type.clear();
     return absl::OkStatus();
   }

@@ -142,6 +142,8 @@ inline constexpr std::string_view kEmptyStatuses = "empty statuses among others,
 // Reads whose answers are not checked. RecordedHistory::skipped_reads is their sum.
 inline constexpr std::string_view kRangeReads = "reads of several keys";
 inline constexpr std::string_view kOldReads = "reads of an older revision";
+// Set only if no read of the history has an answer. It could then not show a lost write.
+inline constexpr std::string_view kBlindReads = "all reads, since none has an answer";
 // These counts only reach RecordedHistory::guesses and skipped_reads, and no warning.
 inline constexpr std::string_view kUnansweredReads = "reads without an answer";
 inline constexpr std::string_view kReadsWithoutValue = "reads without a field for the answer";

@@ -57,16 +57,6 @@ bool IsUnordered(std::span<const TimedEvent> tie, const std::vector<bool>& is_in
   });
 }
 
-bool AscendsInFile(const std::vector<CallEvents>& spans, const TimedEvent* CallEvents::*side) {
-  const TimedEvent* previous = nullptr;
-  for (const CallEvents& span : spans) {
-    if (span.*side == nullptr) continue;
-    if (previous != nullptr && (span.*side)->time < previous->time) return false;
-    previous = span.*side;
-  }
-  return true;
-}
-
 std::uint32_t ScopeOf(const TimedEvent& event, TieScope scope) {
   if (scope == TieScope::kTime) return 0;
   return scope == TieScope::kKey ? event.key : event.client;
@@ -90,6 +80,26 @@ std::map<std::uint32_t, std::vector<std::uint32_t>> ClientsToOrder(
   return clients;
 }
 
+// By scope: a number from 0 for each client that shares a tie with another. A violation may need
+// the order of one client at several ties, so the client has the same turn at all of them.
+using Turns = std::map<std::uint32_t, std::map<std::uint32_t, std::size_t>>;
+
+// Returns the number of readings in which each client has its turn.
+std::size_t AssignTurns(std::span<const std::span<TimedEvent>> ties, TieScope scope,
+                        const std::set<std::uint32_t>& chained, Turns& turns) {
+  std::size_t readings = 0;
+  for (const std::span<TimedEvent> tie : ties) {
+    for (const auto& [place, clients] : ClientsToOrder(tie, scope, chained)) {
+      auto& its = turns[place];
+      for (const std::uint32_t client : clients) {
+        if (clients.size() > 1) its.emplace(client, its.size());
+      }
+      readings = std::max({readings, its.size(), std::size_t{1}});
+    }
+  }
+  return readings;
+}
+
 }  // namespace
 
 void SortByTime(std::vector<TimedEvent>& events, const ReadOptions& options, PassedOver& counts) {
@@ -108,22 +118,25 @@ void SortByTime(std::vector<TimedEvent>& events, const ReadOptions& options, Pas
     is_instant.push_back(begin != nullptr && end != nullptr && begin->time == end->time);
   const std::set<std::uint32_t> chained = ChainedClients(spans);
   counts[std::string(kTies)] = ties.size();
-  if (!AscendsInFile(spans, &CallEvents::begin) && !AscendsInFile(spans, &CallEvents::end))
-    counts[std::string(kBackwardTimes)] = 1;
   counts[std::string(kUnorderedTies)] = static_cast<std::uint64_t>(std::ranges::count_if(
       ties, [&](const auto& tie) { return IsUnordered(tie, is_instant, chained); }));
   if (!options.tie_order.has_value()) return;
 
   const std::uint32_t order = *options.tie_order;
-  std::uint64_t& client_orders = counts[std::string(kClientOrders)];
+  Turns turns;
+  counts[std::string(kClientOrders)] = AssignTurns(ties, options.tie_scope, chained, turns);
   for (const std::span<TimedEvent> tie : ties) {
-    const auto clients = ClientsToOrder(tie, options.tie_scope, chained);
-    for (const auto& [scope, its] : clients)
-      client_orders = std::max<std::uint64_t>(client_orders, its.size());
+    std::map<std::uint32_t, std::uint32_t> chosen;  // the client of each scope
+    for (const auto& [scope, clients] : ClientsToOrder(tie, options.tie_scope, chained)) {
+      chosen[scope] = clients.front();
+      for (const std::uint32_t client : clients) {
+        if (clients.size() > 1 && turns[scope][client] + 1 == order) chosen[scope] = client;
+      }
+    }
     const auto is_in_turn = [&](const TimedEvent& event) -> bool {
       if (order == 0) return is_instant[event.call];
-      const auto its = clients.find(ScopeOf(event, options.tie_scope));
-      return its != clients.end() && its->second[(order - 1) % its->second.size()] == event.client;
+      const auto its = chosen.find(ScopeOf(event, options.tie_scope));
+      return its != chosen.end() && its->second == event.client;
     };
     std::ranges::sort(tie, {}, [&](const TimedEvent& event) {
       const int around = event.ends == (order == 0) ? 0 : 2;

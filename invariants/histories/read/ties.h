@@ -8,6 +8,9 @@
 //           one after those of the other. So each ReadOptions::tie_scope orders only its k-th such
 //           client. Scopes may be as small as the check allows: one key if it checks each key
 //           alone, and one client if it does not compare times across clients.
+//
+// An operation that lacks a time is as long as its client's other times allow. With order 0 it is
+// as short as possible.
 #ifndef STAMPEDE_HISTORIES_READ_TIES_H_
 #define STAMPEDE_HISTORIES_READ_TIES_H_
 
@@ -35,8 +38,10 @@ inline constexpr std::string_view kTies = "times at which one operation ends and
 inline constexpr std::string_view kUnorderedTies = "times with two whole operations on one key";
 // The largest k that orders a client.
 inline constexpr std::string_view kClientOrders = "clients of one scope whose order the file adds";
-// Neither the calls nor the returns ascend in the file, so it was not written as they happened.
-inline constexpr std::string_view kBackwardTimes = "files whose times run backwards";
+
+// These counts stay in RecordedHistory::passed_over, and so become warnings.
+inline constexpr std::string_view kMissingTimes = "missing times or indexes";
+inline constexpr std::string_view kUnusedTimes = "times that contradict the order of the lines";
 
 void SortByTime(std::vector<TimedEvent>& events, const ReadOptions& options, PassedOver& counts);
 

@@ -253,7 +253,7 @@ def test_merged_files_are_one_history(tmp_path: Path, write) -> None:
         flag = "--column=latency_ms=duration"
         assert stampede("check", tmp_path, flag, "--merge")[0] == expected
     code, said = stampede("check", tmp_path, flag)
-    assert code == 0 and "add --merge" in said, said
+    assert code == 0 and "add --merge" in said, said  # both files have client 1
 
 
 def test_events_without_times_are_not_merged(tmp_path: Path) -> None:
@@ -267,7 +267,7 @@ def test_the_verdict_counts_skipped_reads() -> None:
     read = {"Type": "range", "Range": {"Start": "a", "End": "z"}}
     text = lines([{"ClientId": 1, "Input": read, "Call": 1, "Output": {}, "Return": 2}] * 2)
     said = stampede("check", "-", stdin=text)[1]
-    assert "-: ok, 0 operations, cas-register, 2 reads skipped" in said, said
+    assert "-: unknown, 0 operations, cas-register, 2 reads skipped" in said, said
     assert '"skipped_reads":2' in stampede("check", "-", "--output=json", stdin=text)[1]
 
 

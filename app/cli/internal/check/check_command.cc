@@ -52,6 +52,7 @@ bool AreJsonArrays(const std::vector<std::string>& paths) {
 absl::Status ParseCheckOptions(CheckOptions& options, const OwnType* own_type) {
   OptionErrors errors;
   errors.Note(CheckInputs(options.paths));
+  errors.RefuseIf(options.merge && options.separate, "--merge contradicts --separate");
   ReadOptions& read = options.read;
   // Elle's and Maelstrom's names. The steps tell which of the two a history has.
   const std::string kind = options.model.substr(options.model.starts_with("txn-") ? 4 : 0);
@@ -162,8 +163,8 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
     options->command += (options->command.empty() ? "" : " ") + ShellWord(word);
   command
       .Add("paths", options->paths,
-           "Files, compressed (.gz, .zst) or not, or directories with files *.jsonl, *.edn, *.log, "
-           "*.txt, *.json and *.csv at any depth; - is standard input")
+           "Files, compressed (.gz, .zst) or not, or directories with histories at any depth; - is "
+           "standard input")
       .Required();
   if (own_type == nullptr) {
     command
@@ -212,6 +213,9 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag(
       "--merge", options->merge,
       "Check all files as one history, such as the logs of several clients with one clock");
+  command.AddFlag("--separate", options->separate,
+                  "The files are independent tests. Without this or --merge, check asks if files "
+                  "with different clients have another verdict as one history");
   command.AddFlag("--require-observations", options->require_observations,
                   "Exit with code 4 if no operation of the history observed anything");
   command.AddFlag(

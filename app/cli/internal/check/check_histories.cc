@@ -1,14 +1,11 @@
-// Finds the histories that `stampede check` is given, and checks each under its possible readings.
+// Checks each history that `stampede check` is given under its possible readings.
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <filesystem>
 #include <iostream>
 #include <iterator>
 #include <map>
-#include <set>
 
-#include "absl/strings/ascii.h"
+#include "stampede/cli/internal/check/check_inputs.h"
 #include "stampede/cli/internal/check/check_options.h"
 #include "stampede/cli/internal/check/isolation_report.h"
 #include "stampede/cli/internal/inputs.h"
@@ -17,6 +14,7 @@
 #include "stampede/core/json.h"
 #include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/questions.h"
+#include "stampede/histories/ask/survey.h"
 #include "stampede/histories/hints.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_reader.h"
@@ -24,147 +22,13 @@
 #include "stampede/histories/read/elements.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/history_page.h"
-#include "stampede/replay/compression.h"
+#include "stampede/replay/internal/verdict.h"
 
 namespace stampede {
 namespace {
 
-namespace fs = std::filesystem;
+using internal::Evidence;
 using linearizability::Verdict;
-
-// --- Which files of a folder are histories -------------------------------------------------------
-
-// One history: a single file, or a report of etcd's robustness tests with one file per client.
-struct HistoryInput {
-  std::string name;
-  std::vector<std::string> files;
-  bool from_folder = false;  // found in a folder, not named by the user
-  bool is_beside = false;    // see IsBeside()
-};
-
-struct HistoryInputs {
-  std::vector<HistoryInput> inputs;
-  std::vector<std::string> unread;       // an error message for each unreadable path
-  std::vector<std::string> passed_over;  // skipped files in folders: not histories
-};
-
-std::string NameOf(const fs::path& file) {
-  return std::string(WithoutCompression(file.filename().string()));
-}
-
-// Whether `file` is a client's file in an etcd report: .../client-3/operations.json.
-bool IsOfEtcdReport(const fs::path& file) {
-  return NameOf(file) == "operations.json" &&
-         file.parent_path().filename().string().starts_with("client-");
-}
-
-int SayThatItIsEmpty(const std::string& name) {
-  LogError(name + " has no operation, so nothing was checked");
-  return kUndecided;
-}
-
-// Jepsen and Maelstrom write a test's history three times, and the first of them is the best.
-constexpr std::array<std::string_view, 3> kUsualNames = {"history.edn", "history.txt",
-                                                         "jepsen.log"};
-
-// By folder: the best of the usual names that it has.
-std::map<fs::path, std::size_t> FindUsualHistories(const std::vector<std::string>& files) {
-  std::map<fs::path, std::size_t> usual;
-  for (const fs::path file : files) {
-    const auto rank = static_cast<std::size_t>(std::ranges::find(kUsualNames, NameOf(file)) -
-                                               kUsualNames.begin());
-    if (rank == kUsualNames.size()) continue;
-    std::size_t& best = usual.try_emplace(file.parent_path(), rank).first->second;
-    best = std::min(best, rank);
-  }
-  return usual;
-}
-
-// A folder that has a history by a usual name is the result of one test. Its other files, and those
-// below it, are mostly logs, results, or copies of that history.
-bool IsBeside(const fs::path& file, const std::map<fs::path, std::size_t>& usual) {
-  if (const auto own = usual.find(file.parent_path()); own != usual.end())
-    return NameOf(file) != kUsualNames[own->second];
-  for (fs::path folder = file.parent_path(); folder.has_relative_path();) {
-    if (usual.contains(folder = folder.parent_path())) return true;
-  }
-  return false;
-}
-
-// Whether the name tells that a file in a folder is no history of its own.
-bool IsLogOrResult(const std::string& name, bool is_beside) {
-  if (name == "results.edn" || name == "test.edn" || name.starts_with("watch")) return true;
-  // A node's log may quote its requests, and so look like a history.
-  const bool is_log = (name.ends_with(".log") || name.ends_with(".txt")) &&
-                      absl::AsciiStrToLower(name).find("history") == std::string::npos;
-  return is_beside && (is_log || std::ranges::count(kUsualNames, name) > 0);
-}
-
-void AddFolder(const std::vector<std::string>& files, HistoryInputs& found) {
-  const auto usual = FindUsualHistories(files);
-  std::map<std::string, std::size_t> reports;  // maps a report's folder to its index in `inputs`
-  for (const std::string& file : files) {
-    const fs::path path(file);
-    if (IsOfEtcdReport(path)) {
-      const std::string folder = path.parent_path().parent_path().string();
-      const auto [known, added] = reports.emplace(folder, found.inputs.size());
-      if (added) found.inputs.push_back({folder, {}, true});
-      found.inputs[known->second].files.push_back(file);
-    } else if (const bool is_beside = IsBeside(path, usual);
-               IsLogOrResult(NameOf(path), is_beside)) {
-      found.passed_over.push_back(file);
-    } else {
-      found.inputs.push_back({file, {file}, true, is_beside});
-    }
-  }
-}
-
-void AddOtherFiles(const std::string& folder, const std::vector<std::string>& files,
-                   HistoryInputs& found) {
-  const std::set<std::string> known(files.begin(), files.end());
-  std::error_code error;
-  for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().string();
-    std::error_code cannot_tell;
-    if (entry->is_regular_file(cannot_tell) && !known.contains(name)) {
-      found.passed_over.push_back(name);
-    }
-  }
-}
-
-// Finds the histories that `paths` name. A folder stands for all files below it with the extension
-// of a history, compressed or not, but see IsLogOrResult(). Returns an error if there is no history
-// and a path could not be read.
-absl::StatusOr<HistoryInputs> FindHistories(const std::vector<std::string>& paths) {
-  HistoryInputs found;
-  for (const std::string& path : paths) {
-    std::error_code error;
-    if (!fs::is_directory(path, error)) {
-      found.inputs.push_back({path, {path}, false});
-      continue;
-    }
-    auto list = ExpandPaths({path}, {".jsonl", ".log", ".txt", ".edn", ".json", ".csv"});
-    if (!list.ok()) {
-      found.unread.push_back(std::string(list.status().message()));
-      continue;
-    }
-    AddFolder(list->files, found);
-    AddOtherFiles(path, list->files, found);
-    std::move(list->unread.begin(), list->unread.end(), std::back_inserter(found.unread));
-  }
-  std::sort(found.passed_over.begin(), found.passed_over.end());
-  if (!found.inputs.empty()) return found;
-  return absl::NotFoundError(found.unread.empty()
-                                 ? paths.front() + ": there is no history among its files"
-                                 : found.unread.front());
-}
-
-// Whether files with this extension are often something other than histories.
-bool MayBeOther(std::string_view name) {
-  name = WithoutCompression(name);
-  return name.ends_with(".json") || name.ends_with(".edn") || name.ends_with(".csv");
-}
 
 // The concatenated text of the files. `parts` has the first line of each, if there are several.
 struct InputText {
@@ -209,30 +73,12 @@ void NameFiles(const InputText& all, CheckReport& report) {
   }
 }
 
-// Makes one history of all that were found.
-void MergeInputs(const std::vector<std::string>& paths, const ReadOptions& options,
-                 HistoryInputs& found) {
-  HistoryInput merged = {paths.front() + (paths.size() > 1 ? " and others" : ""), {}, false};
-  for (const HistoryInput& input : found.inputs) {
-    const bool may_skip = input.from_folder && (input.is_beside || MayBeOther(input.name)) &&
-                          !options.format.has_value();
-    const auto text = may_skip ? ReadFile(input.name) : absl::CancelledError();
-    auto& files =
-        text.ok() && !internal::MayBeHistory(*text, options) ? found.passed_over : merged.files;
-    files.insert(files.end(), input.files.begin(), input.files.end());
-  }
-  found.inputs = {merged};
-}
-
-// --- The check -----------------------------------------------------------------------------------
-
-int ExitCodeOfVerdict(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kOk: return kNothingFound;
-    case Verdict::kViolation: return kViolationFound;
-    case Verdict::kUnknown: break;
-  }
-  return kUndecided;
+// Makes one history of several.
+HistoryInput MergeInputs(const std::string& name, const std::vector<HistoryInput>& inputs) {
+  HistoryInput merged = {name, {}};
+  for (const HistoryInput& input : inputs)
+    merged.files.insert(merged.files.end(), input.files.begin(), input.files.end());
+  return merged;
 }
 
 // One reading of a file, and its check. `judged.file` has no operations if it has transactions.
@@ -241,6 +87,11 @@ struct Checked {
   CheckReport report = {};
   std::optional<isolation::Recorded> transactions = std::nullopt;
   isolation::Report anomalies = {};
+  bool was_read = false;  // so an error is about its contents
+
+  std::vector<std::string>& notes() {
+    return transactions.has_value() ? transactions->file.notes : report.warnings;
+  }
 };
 
 isolation::Level IsolationLevelOf(const CheckOptions& options) {
@@ -322,6 +173,8 @@ std::optional<ReadOptions> WarnOfGuesses(const std::string& name, std::string_vi
   if (!first.ok()) return std::nullopt;
   if (first->verdict == Verdict::kUnknown)
     warn("it was not decided whether equal times or skipped columns change the verdict");
+  if (const auto order = internal::SettleOrder(read, *first, judge); order.is_undecided)
+    warn(order.note);
   if (first->verdict != Verdict::kOk || options.read.order == HistoryOrder::kTime)
     return std::nullopt;
   internal::TieReading ties = internal::SettleTies(
@@ -331,24 +184,163 @@ std::optional<ReadOptions> WarnOfGuesses(const std::string& name, std::string_vi
   return ties.options;
 }
 
-int ConvertHistory(const std::string& name, const RecordedHistory& recorded,
-                   const std::string& to) {
-  const std::string text = HistoryToText(recorded);
-  if (to == "-") {
-    std::cout << text;
-    return kNothingFound;
-  }
-  const auto status = WriteFile(to, text);
-  return status.ok() ? kNothingFound : RefuseInput(status, name);
+// Says why `name` has no verdict. `advice` is for a reader of the log.
+void SayNoVerdict(const std::string& name, const std::string& why, const CheckOptions& options,
+                  const std::string& advice = "") {
+  if (options.json()) std::cout << JsonLine({{"file", name}, {"error", why}}) << "\n";
+  LogError((name.empty() ? "" : name + ": ") + why + advice);
 }
 
-// Prints the result, writes the page, and returns the exit code. REQUIRES: `checked.judged` is ok.
-int ReportCheck(const std::string& name, const Checked& checked, const CheckOptions& options,
-                bool brief) {
+// Only their times can order the events of different files.
+ReadOptions ReadOptionsFor(const HistoryInput& input, const CheckOptions& options) {
+  ReadOptions read = options.read;
+  if (options.merge && input.files.size() > 1)
+    read.order = read.order.value_or(HistoryOrder::kTime);
+  return read;
+}
+
+absl::Status ConvertHistory(const HistoryInput& input, const CheckOptions& options) {
+  const auto all = ReadAll(input.files);
+  if (!all.ok()) return all.status();
+  const ReadOptions read = ReadOptionsFor(input, options);
+  auto recorded = ReadHistory(all->text, read);
+  if (options.isolation.has_value() || absl::IsUnimplemented(recorded.status())) {
+    return absl::InvalidArgumentError(
+        "--convert does not support histories whose isolation is checked");
+  }
+  if (recorded.ok() && (internal::HasOpenOrder(*recorded) || !recorded->guesses.columns.empty())) {
+    if (const auto other = WarnOfGuesses(input.name, all->text, options, read))
+      recorded = ReadHistory(all->text, *other);
+  }
+  if (!recorded.ok()) return recorded.status();
+  const std::string text = HistoryToText(*recorded);
+  if (options.convert != "-") return WriteFile(options.convert, text);
+  std::cout << text;
+  return absl::OkStatus();
+}
+
+// Why a history without a violation does not pass, or "" if it does. REQUIRES: `checked.judged`.
+std::string WhyNothingWasChecked(const Checked& checked, const CheckOptions& options) {
+  using linearizability::Event;
+  const RecordedHistory& file = checked.judged->file;
+  const bool observed = checked.report.observed || checked.anomalies.has_observed;
+  if (internal::HasOnlyUnansweredReads(file) || (file.skipped_reads > 0 && !observed))
+    return "no read has an answer to check, so a lost write would not show";
+  const auto is_answer = [](const Event& event) { return event.kind == Event::Kind::kReturn; };
+  const auto has_committed = [](const isolation::Transaction& one) {
+    return one.end == isolation::Transaction::End::kCommitted;
+  };
+  if (checked.transactions.has_value()
+          ? std::ranges::none_of(checked.transactions->history.transactions, has_committed)
+          : std::ranges::none_of(file.history.events, is_answer))
+    return "no operation succeeded, so nothing was checked";
+  if (observed) return "";
+  if (std::ranges::count(file.history.events, linearizability::Function::kCas, &Event::function) >
+      0)
+    return "no compare-and-set has an answer, so a lost write would not show";
+  return options.require_observations ? "--require-observations is not met" : "";
+}
+
+// Checks a text under each reading that may be true. An error may be a question for the user.
+Checked CheckAllReadings(const std::string& name, std::string_view text,
+                         const CheckOptions& options, ReadOptions read) {
+  CheckSettings settings = options.check;
+  if (options.most_time.has_value()) {
+    const auto end = std::chrono::steady_clock::now() + *options.most_time;
+    settings.must_stop = [end] { return std::chrono::steady_clock::now() >= end; };
+  }
+  bool has_timed_out = false;
+  const auto judge = [&](const ReadOptions& other) {
+    auto judged = CheckReading(name, text, options, other, settings, /*is_trial=*/true).judged;
+    has_timed_out |= judged.ok() && judged->verdict == Verdict::kUnknown && settings.must_stop &&
+                     settings.must_stop();
+    return judged;
+  };
+  read.assumed.emplace();
+  Checked checked = CheckReading(name, text, options, read, settings, /*is_trial=*/false);
+  const auto adopt = [&](const std::optional<ReadOptions>& other) {
+    if (other.has_value())
+      checked = CheckReading(name, text, options, read = *other, settings, /*is_trial=*/false);
+    return checked.judged.ok();
+  };
+  internal::Inquiry inquiry = internal::Inquire(text, read, checked.judged, judge);
+  if (!inquiry.questions.empty())
+    return {absl::FailedPreconditionError(ShowQuestions(inquiry, read, options.command))};
+  if (!adopt(inquiry.options)) return checked;
+
+  internal::TieReading order;
+  if (options.read.order != HistoryOrder::kTime) {
+    if (options.read.order != HistoryOrder::kIndex)
+      order = internal::SettleOrder(read, *checked.judged, judge);
+    // Transactions that pass have their own rule for the sessions of clients.
+    if (!order.is_undecided &&
+        (!checked.transactions.has_value() || checked.judged->verdict == Verdict::kViolation)) {
+      order = internal::SettleTies(read, *checked.judged,
+                                   settings.level == consistency::Level::kLinearizable, judge);
+    }
+  }
+  if (!adopt(order.options)) return checked;
+  if (!order.note.empty()) inquiry.notes.push_back(order.note);
+  if (checked.judged->verdict == Verdict::kOk && !order.is_undecided) {
+    const std::string why = has_timed_out ? "--timeout expired before all readings were checked"
+                                          : WhyNothingWasChecked(checked, options);
+    order.is_undecided = !why.empty();
+    if (order.is_undecided) inquiry.notes.push_back("undecided: " + why);
+  }
+  if (order.is_undecided) {
+    checked.judged->verdict = checked.report.finding.verdict = Verdict::kUnknown;
+    checked.report.keys.clear();
+    checked.report.reached.is_of_ties = true;
+  }
+  checked.notes().insert(checked.notes().end(), inquiry.notes.begin(), inquiry.notes.end());
+  if (!checked.transactions.has_value())
+    internal::AddHints(text, read, checked.judged->file, settings, checked.report);
+  return checked;
+}
+
+Checked CheckInput(const HistoryInput& input, const CheckOptions& options) {
+  const auto all = ReadAll(input.files);
+  if (!all.ok()) return {all.status()};
+  const ReadOptions read = ReadOptionsFor(input, options);
+  Checked checked = CheckAllReadings(input.name, all->text, options, read);
+  checked.was_read = true;
+  for (std::string& warning : internal::UnknownColumns(all->text, read))
+    checked.notes().push_back(std::move(warning));
+  if (!checked.judged.ok() || !options.merge || all->parts.empty() ||
+      checked.judged->file.counts_elements)
+    return checked;
+  std::string& note =
+      checked.notes().emplace_back("line numbers run through all files, which begin as follows: ");
+  for (const auto& [line, file] : all->parts)
+    note += (line == 1 ? "" : ", ") + file + " at " + std::to_string(line);
+  if (!options.json()) NameFiles(*all, checked.report);
+  return checked;
+}
+
+Evidence EvidenceOfCheck(const Checked& checked) {
+  if (!checked.judged.ok()) return {.refused = 1};
   const Verdict verdict = checked.judged->verdict;
+  return {.checked = 1,
+          .violations = verdict == Verdict::kViolation ? 1U : 0U,
+          .undecided = verdict == Verdict::kUnknown ? 1U : 0U};
+}
+
+constexpr const char* kAdviceToConvert =
+    "\nIt always works to convert the log to Stampede's own format: "
+    "docs/history-format.md#converting-a-log has a script.";
+
+// Prints the result and writes the page.
+Evidence ReportCheck(const std::string& name, const Checked& checked, const CheckOptions& options,
+                     bool brief) {
+  Evidence evidence = EvidenceOfCheck(checked);
+  if (!checked.judged.ok()) {
+    std::string message(checked.judged.status().message());
+    for (const std::string& warning : checked.report.warnings) message += "\n" + warning;
+    SayNoVerdict(name, message, options, checked.was_read ? kAdviceToConvert : "");
+    return evidence;
+  }
   const Style style = StyleOfOutput();
   std::string page;
-  bool is_empty = false;
   if (checked.transactions.has_value()) {
     const IsolationReport report = {name,
                                     *checked.transactions,
@@ -356,174 +348,110 @@ int ReportCheck(const std::string& name, const Checked& checked, const CheckOpti
                                     IsolationLevelOf(options),
                                     options.check.verdict_only,
                                     checked.report.reached.is_of_ties};
-    std::cout << (options.json() ? report.Json() + "\n"
-                                 : report.Text(ColorOf(verdict, style), style.plain, brief));
+    std::cout << (options.json()
+                      ? report.Json() + "\n"
+                      : report.Text(ColorOf(checked.judged->verdict, style), style.plain, brief));
     if (!options.page.empty()) page = report.Page();
-    is_empty = checked.transactions->history.transactions.empty();
   } else {
     const CheckReport& report = checked.report;
     std::cout << (options.json() ? CheckReportToJson(report) + "\n"
                                  : ShowCheck(report, options.check, style, brief));
     if (!options.page.empty()) page = HistoryPage(report);
-    // Failed operations and reads without an answer leave only their clients behind.
-    is_empty = report.operations == 0 && checked.judged->file.history.clients.empty();
   }
-  const int exit_code = ExitCodeOfVerdict(verdict);
-  if (!options.page.empty()) {
-    const auto status = WriteFile(options.page, page);
-    if (!status.ok()) return FirstOf(exit_code, RefuseInput(status));
+  const auto written = options.page.empty() ? absl::OkStatus() : WriteFile(options.page, page);
+  if (!written.ok()) {
+    SayNoVerdict("", std::string(written.message()), options);
+    ++evidence.refused;
   }
-  if (is_empty) return FirstOf(exit_code, SayThatItIsEmpty(name));
-  const bool unobserved =
-      options.require_observations && !checked.report.observed && !checked.anomalies.has_observed;
-  return unobserved && exit_code == kNothingFound ? kUndecided : exit_code;
+  return evidence;
 }
 
-// Checks one input and returns an exit code. Adds the input to `passed_over` if it is not a
-// history.
-int CheckInput(const HistoryInput& input, const CheckOptions& options, bool brief,
-               std::vector<std::string>& passed_over) {
-  const auto all = ReadAll(input.files);
-  std::vector<std::string> warnings;
-  const auto unreadable = [&](const absl::Status& status) {
-    std::string message(status.message());
-    for (const std::string& warning : warnings) message += "\n" + warning;
-    if (options.json()) std::cout << JsonLine({{"file", input.name}, {"error", message}}) << "\n";
-    if (all.ok())
-      message +=
-          "\nIt always works to convert the log to Stampede's own format: "
-          "docs/history-format.md#converting-a-log has a script.";
-    return RefuseInput({status.code(), message}, input.name);
-  };
-  if (!all.ok()) return unreadable(all.status());
-  const std::string& text = all->text;
-  ReadOptions read = options.read;
-  // Directories also hold CSV, JSON and EDN files that are not histories.
-  if (input.from_folder && !read.format.has_value() &&
-      (input.is_beside || MayBeOther(input.name)) && !internal::MayBeHistory(text, read)) {
-    passed_over.push_back(input.name);
-    return kNothingFound;
+// Whether the files, whose separate checks gave `separate`, have another verdict as one history.
+bool DiffersIfMerged(const std::vector<HistoryInput>& group, const Evidence& separate,
+                     CheckOptions options) {
+  if (group.size() < 2 || options.separate || separate.refused > 0) return false;
+  options.merge = options.check.verdict_only = true;
+  const Evidence merged = EvidenceOfCheck(CheckInput(MergeInputs("", group), options));
+  if (merged.refused > 0 && separate.violations > 0) return false;
+  return internal::Decide(merged).code != internal::Decide(separate).code;
+}
+
+// Checks files that may be the parts of one run. `are_all`: the command has no other input.
+Evidence CheckGroup(const std::vector<HistoryInput>& group, const CheckOptions& options, bool brief,
+                    bool are_all) {
+  std::vector<Checked> results;
+  Evidence separate, evidence;
+  for (const HistoryInput& input : group)
+    separate.Add(EvidenceOfCheck(results.emplace_back(CheckInput(input, options))));
+  if (DiffersIfMerged(group, separate, options)) {
+    SayNoVerdict(group[0].name + " and " + Counted(group.size() - 1, "other file", "other files"),
+                 AskAboutMerging(MergeInputs("", group).files, options.command, are_all), options);
+    return {.refused = group.size()};
   }
-  warnings = internal::UnknownColumns(text, read);
-  // Only their times can order the events of different files.
-  if (options.merge && input.files.size() > 1)
-    read.order = read.order.value_or(HistoryOrder::kTime);
-  if (!options.convert.empty()) {
-    auto recorded = ReadHistory(text, read);
-    if (options.isolation.has_value() || absl::IsUnimplemented(recorded.status()))
-      return unreadable(absl::InvalidArgumentError(
-          "--convert does not support histories whose isolation is checked"));
-    if (recorded.ok() && (recorded->guesses.ties > 0 || !recorded->guesses.columns.empty())) {
-      if (const auto other = WarnOfGuesses(input.name, text, options, read))
-        recorded = ReadHistory(text, *other);
-    }
-    return recorded.ok() ? ConvertHistory(input.name, *recorded, options.convert)
-                         : unreadable(recorded.status());
+  for (std::size_t i = 0; i < group.size(); ++i)
+    evidence.Add(ReportCheck(group[i].name, results[i], options, brief));
+  return evidence;
+}
+
+Evidence CheckAndSummarize(const std::vector<HistoryInput>& inputs, const CheckOptions& options,
+                           bool are_many) {
+  Evidence evidence;
+  const auto groups = GroupByRun(inputs, options.read);
+  for (const auto& group : groups)
+    evidence.Add(CheckGroup(group, options, /*brief=*/are_many, groups.size() == 1));
+  if (!are_many || options.json()) return evidence;
+  if (evidence.checked > 0) {
+    std::cout << evidence.checked - evidence.violations - evidence.undecided << " of "
+              << evidence.checked << " files "
+              << (options.isolation.has_value()
+                      ? "show no anomaly that " + options.consistency + " forbids"
+                      : std::string(PhraseOf(options.check.level)))
+              << ".\n";
   }
-  CheckSettings settings = options.check;
-  if (options.most_time.has_value()) {
-    const auto end = std::chrono::steady_clock::now() + *options.most_time;
-    settings.must_stop = [end] { return std::chrono::steady_clock::now() >= end; };
-  }
-  read.assumed.emplace();
-  Checked checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
-  const auto judge = [&](const ReadOptions& other) {
-    return CheckReading(input.name, text, options, other, settings, /*is_trial=*/true).judged;
-  };
-  internal::Inquiry inquiry = internal::Inquire(text, read, checked.judged, judge);
-  if (!inquiry.questions.empty())
-    return unreadable(absl::FailedPreconditionError(ShowQuestions(inquiry, read, options.command)));
-  if (inquiry.options.has_value()) {
-    read = *inquiry.options;
-    checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
-  }
-  if (!checked.judged.ok()) return unreadable(checked.judged.status());
-  // Transactions that pass have their own rule for the sessions of clients.
-  if ((!checked.transactions.has_value() || checked.judged->verdict == Verdict::kViolation) &&
-      options.read.order != HistoryOrder::kTime) {
-    const internal::TieReading ties = internal::SettleTies(
-        read, *checked.judged, settings.level == consistency::Level::kLinearizable, judge);
-    if (ties.options.has_value()) {
-      read = *ties.options;
-      checked = CheckReading(input.name, text, options, read, settings, /*is_trial=*/false);
-      if (!checked.judged.ok()) return unreadable(checked.judged.status());
-    }
-    if (!ties.note.empty()) inquiry.notes.push_back(ties.note);
-    if (ties.is_undecided) {
-      checked.judged->verdict = checked.report.finding.verdict = Verdict::kUnknown;
-      checked.report.keys.clear();
-      checked.report.reached.is_of_ties = true;
-    }
-  }
-  const bool has_parts =
-      options.merge && !all->parts.empty() && !checked.judged->file.counts_elements;
-  if (has_parts) {
-    std::string& note =
-        inquiry.notes.emplace_back("line numbers run through all files, which begin as follows: ");
-    for (const auto& [line, file] : all->parts)
-      note += (line == 1 ? "" : ", ") + file + " at " + std::to_string(line);
-  }
-  auto& notes =
-      checked.transactions.has_value() ? checked.transactions->file.notes : checked.report.warnings;
-  notes.insert(notes.end(), warnings.begin(), warnings.end());
-  notes.insert(notes.end(), inquiry.notes.begin(), inquiry.notes.end());
-  if (!checked.transactions.has_value())
-    internal::AddHints(text, read, checked.judged->file, settings, checked.report);
-  if (has_parts && !options.json()) NameFiles(*all, checked.report);
-  return ReportCheck(input.name, checked, options, brief);
+  if (const std::size_t unread = inputs.size() - evidence.checked; unread > 0)
+    std::cout << Counted(unread, "file", "files") << " could not be read.\n";
+  return evidence;
 }
 
 }  // namespace
 
 int CheckHistories(const CheckOptions& options) {
-  auto found = FindHistories(options.paths);
-  if (!found.ok()) return RefuseInput(found.status());
-  if (options.merge) MergeInputs(options.paths, options.read, *found);
-  const std::vector<HistoryInput>& inputs = found->inputs;
-  const bool many =
-      (options.paths.size() > 1 && !options.merge) || inputs.size() > 1 || inputs[0].from_folder;
-  if (!options.convert.empty() && inputs.size() > 1) {
-    return RefuseInput(absl::InvalidArgumentError("--convert writes one history, but there are " +
-                                                  std::to_string(inputs.size())));
+  HistoryInputs found = FindHistories(options.paths, options.read);
+  std::vector<HistoryInput>& inputs = found.inputs;
+  if (options.merge && !inputs.empty()) {
+    inputs = {
+        MergeInputs(options.paths[0] + (options.paths.size() > 1 ? " and others" : ""), inputs)};
   }
-  if (!options.page.empty() && inputs.size() > 1) {
-    return RefuseInput(absl::InvalidArgumentError("--report shows one history, but there are " +
-                                                  std::to_string(inputs.size())));
+  if (inputs.size() > 1 && (!options.convert.empty() || !options.page.empty())) {
+    return RefuseInput(absl::InvalidArgumentError(
+        (options.convert.empty() ? "--report shows" : "--convert writes") +
+        (" one history, but there are " + std::to_string(inputs.size()))));
   }
-  std::vector<std::string>& passed_over = found->passed_over;
-  std::vector<std::string> no_histories;
-  int exit_code = kNothingFound;
-  std::size_t well = 0;
-  std::size_t unreadable = 0;
-  for (const HistoryInput& input : inputs) {
-    const int of_input = CheckInput(input, options, /*brief=*/many, no_histories);
-    exit_code = FirstOf(exit_code, of_input);
-    well += of_input == kNothingFound ? 1 : 0;
-    unreadable += of_input == kBadInput ? 1 : 0;
-  }
-  for (const std::string& unread : found->unread) {
-    exit_code = FirstOf(exit_code, RefuseInput(absl::InvalidArgumentError(unread)));
-  }
-  passed_over.insert(passed_over.end(), no_histories.begin(), no_histories.end());
-  if (!options.convert.empty()) return exit_code;
-  std::ostream& out = options.json() ? std::cerr : std::cout;
-  const std::size_t checked = inputs.size() - no_histories.size();
-  if (many && !options.json()) {
-    const std::size_t read = checked - unreadable;
-    if (read > 0) {
-      std::cout << well - no_histories.size() << " of " << read << " files "
-                << (options.isolation.has_value()
-                        ? "show no anomaly that " + options.consistency + " forbids"
-                        : std::string(PhraseOf(options.check.level)))
-                << ".\n";
+  Evidence evidence;
+  if (options.convert.empty()) {
+    evidence = CheckAndSummarize(inputs, options,
+                                 !options.merge && (options.paths.size() > 1 || found.has_folder));
+    if (!found.others.empty())
+      (options.json() ? std::cerr : std::cout) << ShowPassedOver(found.others);
+    if (evidence.checked > 1 && !options.json() && !options.separate) {
+      std::cout
+          << "Each file was checked separately. If they are the clients of one run, add --merge.\n";
     }
-    if (unreadable > 0)
-      std::cout << Counted(unreadable, "file", "files") << " could not be read.\n";
+  } else if (!inputs.empty()) {
+    const absl::Status status = ConvertHistory(inputs[0], options);
+    if (!status.ok()) SayNoVerdict(inputs[0].name, std::string(status.message()), options);
+    evidence = {.asked_for_nothing = true, .refused = status.ok() ? 0U : 1U};
   }
-  if (!passed_over.empty()) out << ShowPassedOver(passed_over);
-  if (checked > 1 && checked > unreadable && !options.json())
-    out << "Each file was checked separately. If they are the clients of one run, add --merge.\n";
-  return exit_code;
+  for (const std::string& error : found.errors) SayNoVerdict("", error, options);
+  for (const std::string& file : found.unreadable) {
+    SayNoVerdict(file,
+                 "it looks like a history, but was skipped because it cannot be read. Check it "
+                 "alone to see why, or move it away",
+                 options);
+  }
+  evidence.refused += found.errors.size();
+  evidence.undecided += found.unreadable.size();
+  return internal::Decide(evidence).code;
 }
 
 }  // namespace stampede

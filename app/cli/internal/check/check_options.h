@@ -42,6 +42,7 @@ struct CheckOptions {
   std::uint64_t jobs = 1;
   bool require_observations = false;
   bool merge = false;
+  bool separate = false;
   std::string command;  // as it was typed, for the command that a question suggests
   // Parsed from the options above. Some options write here directly.
   ReadOptions read;
@@ -74,6 +75,10 @@ std::string ShowCheck(const CheckReport& report, const CheckSettings& settings, 
 // The questions, and for each reading `command` with the flags that it adds to `given`.
 std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& given,
                           const std::string& command);
+
+// The question whether `files` are one run. `are_all`: `command` names no other history.
+std::string AskAboutMerging(const std::vector<std::string>& files, const std::string& command,
+                            bool are_all);
 
 std::string ShowPassedOver(const std::vector<std::string>& files);
 

@@ -95,8 +95,8 @@ std::string ShowViolation(const CheckReport& report, bool brief) {
 // Which limit ended the check, where, and what to try.
 std::string ShowReached(const CheckReport& report, const CheckSettings& settings) {
   const ReachedReport& reached = report.reached;
+  if (reached.is_of_ties) return "";
   std::string shown = "  undecided: ";
-  if (reached.is_of_ties) return shown + "the times are too coarse to tell\n";
   const bool linearizable = report.level == consistency::Level::kLinearizable;
   switch (reached.limit) {
     case HitLimit::kConfigurations:
@@ -207,6 +207,15 @@ std::string ShowQuestions(const internal::Inquiry& inquiry, const ReadOptions& g
             ":\n    " + CommandFor(answer.options, given, command);
   }
   return text;
+}
+
+std::string AskAboutMerging(const std::vector<std::string>& files, const std::string& command,
+                            bool are_all) {
+  return "no verdict yet, because it depends on whether these files are one history: " +
+         internal::ListOf(files, " and ", kMostAnswers) +
+         "\n- If they are the logs of one run's clients" +
+         (are_all ? ":\n    " + command + " --merge" : ", check only them, with --merge.") +
+         "\n- If they are independent tests:\n    " + command + " --separate";
 }
 
 std::string ShowPassedOver(const std::vector<std::string>& files) {
