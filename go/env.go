@@ -34,7 +34,7 @@ func (r refusal) Error() string { return string(r) }
 
 // refuse records a finding before it panics, so that no recover can swallow it.
 func (s *step) refuse(what, advice string) {
-	s.begin("exception").text("what", "panic: "+what).text("details", advice+"\n"+stack())
+	s.recordPanic(what, advice+"\n")
 	panic(refusal(what))
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand"
 	"os"
+	"path"
 	"regexp"
 	"runtime"
 	"strings"
@@ -122,7 +123,7 @@ func (s *server[N]) take(given *input) {
 	defer func() {
 		cause := recover()
 		if _, isRecorded := cause.(refusal); !returned && !isRecorded {
-			current.begin("exception").text("what", withoutAddresses(fmt.Sprint("panic: ", cause))).text("details", stack())
+			current.recordPanic(withoutAddresses(fmt.Sprint(cause)), "")
 		}
 		current.node, current.checking = nil, false
 	}()
@@ -248,17 +249,28 @@ var heapAddress = regexp.MustCompile(`0x[0-9a-f]{10,12}\b`)
 // withoutAddresses hides what %v prints for a pointer, which differs when the run is made again.
 func withoutAddresses(text string) string { return heapAddress.ReplaceAllLiteralString(text, "0x...") }
 
-// stack has no addresses and no arguments, which would differ from process to process.
-func stack() string {
+// recordPanic writes the finding. Its stack has no addresses and no arguments, which would differ
+// from process to process.
+func (s *step) recordPanic(what, advice string) {
 	frames, _ := callers()
+	var own []runtime.Frame
 	var lines []string
 	for _, frame := range frames {
 		isOurs := strings.HasPrefix(frame.Function, ourPrefix) && !strings.HasSuffix(frame.File, "_test.go")
 		if !strings.HasPrefix(frame.Function, "runtime.") && !isOurs && len(lines) < 40 {
 			lines = append(lines, fmt.Sprintf("%s:%d in %s", frame.File, frame.Line, frame.Function))
+			own = append(own, frame)
 		}
 	}
-	return strings.Join(lines, "\n")
+	// The outermost frame is a handler of the node. Libraries are in other directories.
+	location := ""
+	for _, frame := range own {
+		if directory, _ := path.Split(own[len(own)-1].File); location == "" && strings.HasPrefix(frame.File, directory) {
+			location = fmt.Sprintf("%s:%d in %s", path.Base(frame.File), frame.Line, frame.Function)
+		}
+	}
+	s.begin("exception").text("what", "panic: "+what).text("details", advice+strings.Join(lines, "\n")).
+		text("type", "panic").text("location", location)
 }
 
 // A pipe is a descriptor that blocks its thread. An os.File would wake other threads at each step.

@@ -108,7 +108,7 @@ func TestChanceFollowsTheStep(t *testing.T) {
 func TestAPanicIsAFindingWithItsStack(t *testing.T) {
 	got := answers(t, func(env *Env) { env.Mark("before"); env.IsOn("of") }, timer)[0]
 	expect(t, got, `"name":"before"},{"do":"exception","what":"panic: the protocol declares no knob \"of\""`,
-		"serve_test.go:")
+		`"type":"panic","location":"serve_test.go:`)
 }
 
 func TestInvariantsSeeOnlyRunningNodes(t *testing.T) {

@@ -7,10 +7,8 @@
 #ifndef STAMPEDE_REPLAY_SAME_FINDING_H_
 #define STAMPEDE_REPLAY_SAME_FINDING_H_
 
-#include <map>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "stampede/core/violation.h"
 #include "stampede/replay/driver/protocol_driver.h"
@@ -19,17 +17,12 @@
 namespace stampede {
 
 // Equal signatures mean the same violation. The signature is the invariant and the kind. Without a
-// kind, it has the summary without its data: quoted strings, and words with a digit. If the details
-// have a stack, the place in the program replaces the summary, but for the type of an exception.
+// kind, it has the summary without its data: quoted strings, and words with a digit.
 std::string SignatureOf(const Violation& violation);
 
 // Whether SignatureOf() says all: the violation ends its process, or is an exception with a place.
 // Which step has led there does not matter.
 bool IsKnownByPlace(const Violation& violation);
-
-// For the signature of each violation, the first that differs from it only in keys. A key without
-// quotes or digits looks like any word, and is told only by taking many values.
-std::map<std::string, std::string> FirstsButForKeys(const std::vector<Violation>& violations);
 
 // Twelve hexadecimal digits that name the group of `signature`.
 std::string GroupId(const std::string& signature);
@@ -38,6 +31,9 @@ namespace internal {
 
 // Data becomes "#", and a list of data one "#". Nodes stay "r#" and "c#".
 std::string WithoutData(std::string_view text);
+// The kind of an exception, a crash or a failed check is "[TYPE: ]at FILE:LINE[ in FUNCTION]" if
+// its location is known. Returns what follows "at ", and "" for any other kind.
+std::string_view LocationOf(const Violation& violation);
 // Whether it is a failed assertion, whose name is its claim.
 bool IsClaim(const Violation& violation);
 // The invariant's name. A claim may hold data, which differ between runs with one bug.

@@ -1,9 +1,10 @@
 #include "stampede/replay/same_finding.h"
 
 #include <gtest/gtest.h>
-#include <set>
 #include <string>
 #include <vector>
+
+#include "stampede/sim/engine/fatal_kind.h"
 
 namespace stampede {
 namespace {
@@ -12,9 +13,8 @@ Violation Saying(const std::string& invariant, const std::string& summary,
                  const std::vector<std::string>& details = {}) {
   return {invariant, summary, details, 0, {}, {}};
 }
-std::string Signed(const std::string& invariant, const std::string& summary,
-                   const std::vector<std::string>& details = {}) {
-  return SignatureOf(Saying(invariant, summary, details));
+std::string Signed(const std::string& invariant, const std::string& summary) {
+  return SignatureOf(Saying(invariant, summary));
 }
 
 TEST(Signature, LeavesOutNumbersKeysAndTokens) {
@@ -36,55 +36,35 @@ TEST(Signature, KeepsTheWords) {
 
 TEST(Signature, WithAKindDoesNotDependOnTheWords) {
   std::vector<Violation> violations;
-  for (const char* kind : {"ant", "bee", "cow", "doe", "elk"})
+  for (const char* kind : {"ant", "bee"})
     violations.emplace_back(Saying("rule", "r0 fails")).kind = kind;
   Violation reworded = violations[0];
   reworded.summary = "the first replica is wrong";
   EXPECT_EQ(SignatureOf(reworded), SignatureOf(violations[0]));
-  const auto firsts = FirstsButForKeys(violations);
-  EXPECT_EQ(firsts.size(), violations.size());
-  for (const auto& [signature, first] : firsts) EXPECT_EQ(signature, first);
+  EXPECT_NE(SignatureOf(violations[1]), SignatureOf(violations[0]));
 }
 
-TEST(Signature, OfAnExceptionIsItsTypeAndItsPlaceInTheProgram) {
-  const std::string timer = "/app/node.py:9 in on_timer: self.load()";
-  const std::string message = "/app/node.py:14 in on_message: self.load()";
-  const std::string load = "/app/store/disk.py:3 in load: json.loads(text)";
-  const std::string save = "/app/store/disk.py:7 in load: json.loads(other)";
-  const std::string library = "/usr/lib/python3.11/json/decoder.py:355 in raw_decode: raise";
-  const std::string first = Signed("exception", "r0 threw ValueError: red", {timer, load, library});
-  EXPECT_EQ(first, Signed("exception", "r2 threw ValueError: not blue", {message, load, library}));
-  EXPECT_NE(first, Signed("exception", "r0 threw KeyError: red", {timer, load, library}));
-  EXPECT_NE(first, Signed("exception", "r0 threw ValueError: red", {timer, save, library}));
-
-  // Go lists the innermost frame first.
-  const std::string get = "/app/store.go:5 in main.(*Store).Get";
-  const std::string panic =
-      Signed("exception", "r0 threw panic: a", {get, "/app/n.go:1 in main.A"});
-  EXPECT_EQ(panic, Signed("exception", "r0 threw panic: b", {get, "/app/n.go:8 in main.B"}));
-  EXPECT_NE(panic, Signed("exception", "r0 threw panic: a", {"/app/n.go:1 in main.A"}));
+TEST(Signature, OfAnExceptionIsItsKindAndIgnoresItsStack) {
+  Violation thrown = Saying("exception", "r0 threw KeyError: 'red'", {"/app/a.py:9 in f: g()"});
+  EXPECT_EQ(SignatureOf(thrown), "exception: r# threw KeyError: #");
+  EXPECT_FALSE(IsKnownByPlace(thrown));
+  thrown.kind = "KeyError: at disk.py:3 in load";
+  EXPECT_EQ(SignatureOf(thrown), "exception: KeyError: at disk.py:3 in load");
+  EXPECT_EQ(internal::LocationOf(thrown), "disk.py:3 in load");
+  EXPECT_TRUE(IsKnownByPlace(thrown));
+  thrown.kind = "at most one leader";
+  EXPECT_EQ(internal::LocationOf(thrown), "");
 }
 
-TEST(Signature, OfACrashEndsWithItsPlace) {
-  const std::string head = "a step of r0 ended the process: SIGABRT: /src/log.cc:";
-  EXPECT_EQ(Signed("crash", head + "12: no key red"), Signed("crash", head + "12: no key blue"));
-  EXPECT_NE(Signed("crash", head + "12: no key red"), Signed("crash", head + "30: no key red"));
-}
-
-TEST(Signature, AWordWithManyValuesIsAKey) {
-  std::vector<Violation> violations;
-  const auto count_kinds = [&violations] {
-    std::set<std::string> kinds;
-    for (const auto& [signature, first] : FirstsButForKeys(violations)) kinds.insert(first);
-    return kinds.size();
+TEST(Signature, OfACrashEndsWithItsLocation) {
+  const auto signed_crash = [](const std::string& how) {
+    Violation crash = Saying("crash", "a step of r0 ended the process: " + how);
+    crash.kind = internal::KindOfFatalStep({0, 0, crash.invariant, crash.summary, {}});
+    return SignatureOf(crash);
   };
-  for (const std::string key : {"ant", "bee", "cow", "doe"})
-    violations.push_back(Saying("rule", "key " + key + " is lost"));
-  violations.push_back(Saying("rule", "key ant is stale"));
-  EXPECT_EQ(count_kinds(), 2u);
-  for (const char* signal : {"SIGABRT", "SIGBUS", "SIGFPE", "SIGSEGV"})
-    violations.push_back(Saying("crash", signal));
-  EXPECT_EQ(count_kinds(), 6u);
+  EXPECT_EQ(signed_crash("SIGABRT: /src/log.cc:12: no key red"),
+            "crash: a step of r# ended the process: SIGABRT: log.cc:12");
+  EXPECT_EQ(signed_crash("SIGSEGV"), "crash: a step of r# ended the process: SIGSEGV");
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ stampede_library(sim
     engine/any_checks.h engine/any_network.h engine/any_nodes.h engine/any_options.h engine/any_swarm_worker.h
     engine/any_workload.h engine/any_world.h engine/calm.h engine/checked_run.h engine/clocks.h engine/connections.h
     engine/count_runs.h post_recovery/idle_check.h post_recovery/post_recovery_check.h post_recovery/lone_requests.h post_recovery/roll_call.h
-    engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h
+    engine/coverage.h engine/crash_rules.h engine/disks.h engine/draw_options.h engine/event_queue.h engine/fatal_kind.h
     engine/protocol_facts.h engine/role_guess.h engine/send_counters.h engine/storm_watch.h engine/timers.h
     engine/turn.h engine/type_numbers.h engine/waits.h engine/who_must_progress.h
     faults/crash_gaps.h faults/decisions.h faults/fault_choice.h faults/fault_kinds.h faults/fault_spans.h faults/fault_state.h faults/fault_table.h

@@ -12,9 +12,8 @@ baseline:
     PACKAGES: python3  # what your project needs besides Stampede
     STAMPEDE_URL: https://example.com/stampede.git  # set this to Stampede's repository
     STAMPEDE_REF: v0.1.0  # a tag or a full commit hash
-    STAMPEDE_CANNOT_TELL: "6"  # no command has this exit code. With "1", the job fails instead
-  allow_failure:
-    exit_codes: 6
+    # The job fails if the hunt cannot tell whether a failure is new. To get only a warning, add
+    # `STAMPEDE_CANNOT_TELL: "6"` here, and `allow_failure: {exit_codes: 6}` to the job.
   timeout: 2h
   cache:
     key: stampede-debian-12-$STAMPEDE_REF

@@ -92,6 +92,7 @@ class Questions:
         step.waiting = given.get("waiting", [])
         for event in given.get("events", ()):
             record.learn(event)
+        is_condition = given["input"] == "eventually"
         for name in given.get("names", self._checks):
             check, is_whole = self._checks[name]
             running = {node: nodes[node] for node in given["nodes"]}
@@ -102,9 +103,10 @@ class Questions:
             except AssertionError as error:
                 found: dict[str, Any] = thrown(error)
                 found["what"] = found["what"].removeprefix("AssertionError: ")
+                if is_condition:  # its kind says when it was false, and not where
+                    del found["location"]
             else:
                 # None is what next(), get() and `and` give for a condition that does not hold.
-                is_condition = given["input"] == "eventually"
                 if verdict is True or (verdict is None and not is_condition):
                     continue
                 found = _describe(verdict, is_condition)

@@ -32,6 +32,18 @@ def shown(value: object) -> str:
     return re.sub(r" at 0x[0-9a-f]{6,}", "", str(value))
 
 
+def _location(frames: list[traceback.FrameSummary]) -> str:
+    """The innermost frame of the program itself, such as "node.py:12 in on_timer"."""
+    frames = [frame for frame in frames if not frame.filename.startswith("<")]
+    frames = [frame for frame in frames if "/lib/python" not in frame.filename] or frames
+    if not frames:
+        return ""
+    # The outermost frame is a handler of the node. Libraries are in other directories.
+    directory = os.path.join(os.path.dirname(frames[0].filename), "")
+    frame = [frame for frame in frames if frame.filename.startswith(directory)][-1]
+    return f"{os.path.basename(frame.filename)}:{frame.lineno} in {frame.name}"
+
+
 def thrown(error: BaseException) -> dict[str, str]:
     """Describes the error. One that has not been raised gets the stack of this call."""
     frames = traceback.extract_tb(error.__traceback__)
@@ -39,10 +51,14 @@ def thrown(error: BaseException) -> dict[str, str]:
         frames = traceback.extract_stack()
         # The frames outside of `serve` are those of the program's start.
         del frames[: [os.path.dirname(frame.filename) for frame in frames].index(PACKAGE)]
-    own = [frame for frame in frames if os.path.dirname(frame.filename) != PACKAGE]
+    own = [frame for frame in frames if os.path.dirname(frame.filename) != PACKAGE][-30:]
     lines = [f"{frame.filename}:{frame.lineno} in {frame.name}: {frame.line}" for frame in own]
     what = shown(error) or (own[-1].line if own else "")
-    return {"what": f"{type(error).__name__}: {what}", "details": "\n".join(lines[-30:])}
+    return {
+        "what": f"{type(error).__name__}: {what}",
+        "details": "\n".join(lines),
+        "location": _location(own),
+    }
 
 
 def is_called_by(packages: Collection[str]) -> bool:
@@ -82,7 +98,7 @@ class Step:
             self.has_failed = True
             found = thrown(error)
             found["details"] += "\n" + note
-            self.effects.append(encode({"do": "exception", **found}))
+            self.effects.append(encode({"do": "exception", "type": type(error).__name__, **found}))
 
     def refuse(self, error: Exception, note: str = "") -> NoReturn:
         """Records the error before it raises it, so that no handler can swallow the finding."""

@@ -187,10 +187,8 @@ class Swallowed:
         for task in tasks:
             if getattr(task, "_log_traceback", False) and step.node is not None:
                 found = thrown(task.exception())
-                details = found["what"] + "\n" + found["details"]
-                step.effects.append(
-                    encode({"do": "fail", "claim": _TASK_CLAIM, "details": details})
-                )
+                found["details"] = found.pop("what") + "\n" + found["details"]
+                step.effects.append(encode({"do": "fail", "claim": _TASK_CLAIM, **found}))
 
     def after_step(self, number: int) -> None:
         """`number` counts the inputs of the run."""

@@ -26,7 +26,7 @@ StoredCheck CheckOf(const Violation& violation,
                     const std::optional<std::vector<Guarantee>>& guarantees,
                     std::optional<StoredLimits> limits) {
   return {violation.invariant, violation.kind,
-          violation.kind == kAssertionKind || IsClaim(violation),
+          violation.kind == kAssertionKind || violation.summary.starts_with(kClaimPrefix),
           Guarantees::Of(guarantees.value_or(std::vector<Guarantee>())), limits};
 }
 

@@ -13,7 +13,7 @@ stampede_library(hunt
   HEADERS
     executor.h finding_groups.h
     baseline/build_pair.h baseline/build_process.h baseline/comparison.h baseline/old_failures.h
-    baseline/baseline_hunt.h baseline/failure_rates.h
+    baseline/baseline_hunt.h baseline/checkouts.h baseline/failure_rates.h
     known/groups_by_site.h known/known_findings.h known/same_site.h
     files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
     files/output_file.h files/text_style.h
@@ -34,7 +34,7 @@ stampede_library(hunt
   SOURCES
     executor.cc finding_groups.cc
     baseline/build_pair.cc baseline/build_process.cc baseline/comparison.cc baseline/old_failures.cc
-    baseline/baseline_hunt.cc baseline/failure_rates.cc
+    baseline/baseline_hunt.cc baseline/checkouts.cc baseline/failure_rates.cc
     known/groups_by_site.cc known/known_findings.cc known/same_site.cc
     files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
     findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc

@@ -148,17 +148,13 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   // starve, and there is no hunt left to slow down. What it has handed over stays.
   child_ = nullptr;
   Groups finished;
-  std::vector<Violation> violations;
-  for (const Finding& finding : findings) violations.push_back(*finding.outcome.violation);
-  const auto firsts = FirstsButForKeys(violations);
   std::vector<std::string> signatures;  // ordered by their first runs
   std::map<std::string, std::vector<const Finding*>> by_signature;
   bool signatures_tell = true;  // a finding's group follows from its signature
   for (const Finding& finding : findings) {
-    const auto& [own, first] = *firsts.find(SignatureOf(*finding.outcome.violation));
+    const std::string first = SignatureOf(*finding.outcome.violation);
     if (by_signature[first].empty()) signatures.push_back(first);
     by_signature[first].push_back(&finding);
-    signatures_tell &= own == first;
   }
   finished.untold_kinds = signatures.size() - std::min(signatures.size(), setup_.most);
   signatures.resize(signatures.size() - finished.untold_kinds);

@@ -12,6 +12,7 @@
 #include "stampede/core/run_position.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/caveat_kind.h"
+#include "stampede/sim/engine/fatal_kind.h"
 #include "stampede/sim/engine/waits.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -62,7 +63,8 @@ void CheckedRun::Check() {
 void CheckedRun::CheckClosely(bool holds) {
   if (world_->is_fatal_step()) {
     const FatalStep& fatal = CurrentFatalStep();
-    ViolateNow(fatal.invariant, fatal.summary, fatal.details);
+    Violate({fatal.invariant, fatal.summary, fatal.details, world_->steps(), world_->now(),
+             world_->latest_node(), internal::KindOfFatalStep(fatal)});
   } else if (!holds) {
     Violate(checks_->violation());
   }
@@ -182,7 +184,8 @@ RunOutcome CheckedRun::Finish() {
   while (!ended()) GoOn(driven, RunPosition::kNoStep);
   if (const auto node = world_->End(); node.has_value() && !outcome_.violation.has_value()) {
     const FatalStep& fatal = CurrentFatalStep();
-    Violate({fatal.invariant, fatal.summary, fatal.details, fatal.step, world_->now(), *node});
+    Violate({fatal.invariant, fatal.summary, fatal.details, fatal.step, world_->now(), *node,
+             internal::KindOfFatalStep(fatal)});
   }
   return outcome();
 }

@@ -7,11 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
 #include "stampede/hunt/baseline/failure_rates.h"
 #include "stampede/hunt/baseline/old_failures.h"
 
@@ -31,66 +29,6 @@ constexpr std::size_t kMaxRepeatedOld = 20;  // of a row, after a resume
 // The hunt pauses after this many suspects, then after ten times as many, and so on.
 constexpr std::size_t kSuspectsOfFirstRound = 10;
 constexpr std::size_t kMaxSuspects = 1'000;  // of a round, and in memory for a row
-
-// The text in pieces: each identifier, in lower case, and each other letter.
-std::vector<std::string> TokensOf(std::string_view text) {
-  std::vector<std::string> tokens;
-  bool is_in_name = false;
-  for (const char letter : text) {
-    const auto byte = static_cast<unsigned char>(letter);
-    const bool continues = is_in_name && (letter == '_' || absl::ascii_isalnum(byte));
-    is_in_name = continues || letter == '_' || absl::ascii_isalpha(byte);
-    if (!continues) tokens.emplace_back();
-    tokens.back() += absl::ascii_tolower(byte);
-  }
-  return tokens;
-}
-
-// The letters that a name loses and gains. A search and replace does the same to each name.
-using NameChange = std::pair<std::string, std::string>;
-NameChange ChangeOf(std::string before, std::string after) {
-  for (std::string* name : {&before, &after}) {
-    std::erase(*name, '_');  // slot_id and SlotId
-    std::ranges::sort(*name);
-  }
-  NameChange change;
-  std::ranges::set_difference(before, after, std::back_inserter(change.first));
-  std::ranges::set_difference(after, before, std::back_inserter(change.second));
-  return change;
-}
-
-// The changes of names that turn one text into the other. Null if they differ in more than names.
-std::optional<std::set<NameChange>> ChangesOfNames(std::string_view one, std::string_view other) {
-  const std::vector<std::string> before = TokensOf(one);
-  const std::vector<std::string> after = TokensOf(other);
-  if (before.size() != after.size()) return std::nullopt;
-  const auto is_name = [](const std::string& token) {
-    return token[0] == '_' || absl::ascii_isalpha(static_cast<unsigned char>(token[0]));
-  };
-  std::set<NameChange> changes;
-  for (std::size_t i = 0; i < before.size(); ++i) {
-    if (before[i] == after[i]) continue;
-    if (!is_name(before[i]) || !is_name(after[i])) return std::nullopt;
-    changes.insert(ChangeOf(before[i], after[i]));
-  }
-  return changes;
-}
-
-// Whether one rename may turn a row "KeyError: in FUNCTION: CODE" into the other: that of the
-// function, of names in the code, or of one word in both.
-bool MayBeRenamed(std::string_view one, std::string_view other) {
-  constexpr std::string_view kBeforeFunction = ": in ";
-  const std::size_t place = one.find(kBeforeFunction);
-  const std::size_t function = place + kBeforeFunction.size();
-  if (place == one.npos || !other.starts_with(one.substr(0, function))) return false;
-  const std::size_t code = one.find(": ", function);
-  const std::size_t other_code = other.find(": ", function);
-  if (code == one.npos || other_code == other.npos) return false;
-  if (one.substr(code) == other.substr(other_code)) return true;
-  const auto changes = ChangesOfNames(one, other);
-  return changes.has_value() &&
-         (one.substr(0, code) == other.substr(0, other_code) || changes->size() <= 1);
-}
 
 // Keeps the failures of a hunt, and makes the experiments that decide the status of their rows.
 class RowJudge {
@@ -170,7 +108,7 @@ class RowJudge {
     std::uint64_t index = 0;  // among the baseline's runs
     std::string row;
     std::string without_line;  // see FailureInAnyBuild()
-    std::string handler;
+    std::string without_location;
     Time end;
   };
 
@@ -324,14 +262,16 @@ class RowJudge {
 
   bool IsOfRow(const BaselineFailure& failure, const FailureRow& row) const {
     if (failure.row == row.name) return true;
-    // A crash at another line may be this one, until it is known to be another.
     const auto own = own_rows_.find(failure.row);
     if (own != own_rows_.end()) return own->second.contains(row.name);
-    // So may a crash that this build never shows, and that differs only in its names.
+    // What follows is unproven. It may put a row in doubt, but must not help it to count as old.
+    if (row.excused > 0 && row.excused == row.examined) return false;
+    // A crash at another line may be this one. So may any of its type that this build never shows,
+    // since its code may have been renamed or moved.
     return failure.without_line == FailureInAnyBuild(row.example.violation) ||
-           (std::ranges::count(rows_, failure.row, &FailureRow::name) == 0 &&
-            failure.handler == row.example.violation->handler &&
-            MayBeRenamed(failure.row, row.name));
+           (!failure.without_location.empty() &&
+            failure.without_location == FailureWithoutLocation(*row.example.violation) &&
+            std::ranges::count(rows_, failure.row, &FailureRow::name) == 0);
   }
 
   void NoteBaselineRun(const RunOutcome& outcome) {
@@ -340,7 +280,7 @@ class RowJudge {
     if (!outcome.violation.has_value()) return;
     const std::string row = RowOf(*outcome.violation);
     baseline_failures_.push_back({index, row, FailureInAnyBuild(outcome.violation),
-                                  outcome.violation->handler, outcome.end});
+                                  FailureWithoutLocation(*outcome.violation), outcome.end});
     for (const auto& [name, kept] : kept_) {
       if (kept.old.contains(setup_.plan.first + index)) own_rows_[row].insert(name);
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstring>
 #include <spawn.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -36,7 +37,7 @@ constexpr int kSecondsToGreet = 120;
 
 // Increase the last number when a request or an answer changes.
 std::string GreetingOf(const std::string& version) {
-  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 2)");
+  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 3)");
 }
 
 // Appends what has arrived. Returns false at the end of the input.
@@ -204,35 +205,32 @@ bool WriteAnswer(int out, const std::string& text) {
 }
 
 std::string NameOfFailure(const Violation& violation, bool keeps_line) {
-  std::string signature = SignatureOf(violation);
-  // It may end with "FILE:LINE" or with "at FILE:LINE in FUNCTION".
-  const std::size_t function = signature.rfind(" in ");
-  const auto line_before = [&signature](std::size_t end) {
-    if (end == std::string::npos || end == 0) return std::string::npos;
-    const std::size_t colon = signature.find_last_not_of("0123456789", end - 1);
-    return colon < end - 1 && signature[colon] == ':' ? colon : std::string::npos;
-  };
-  if (const std::size_t colon = line_before(signature.size()); colon != std::string::npos)
-    return keeps_line ? signature : signature.substr(0, colon);
-  const std::size_t colon = line_before(function);
-  if (colon == std::string::npos) return signature;
-  const std::size_t file = signature.rfind(' ', colon) + 1;
-  const std::string frame = signature.substr(file) + ": ";
+  const std::string location(LocationOf(violation));
+  if (location.empty()) return SignatureOf(violation);
+  const std::string head = FailureWithoutLocation(violation);
+  const std::size_t colon = location.find(':');
+  const std::size_t function = location.find(" in ", colon);
+  if (function == location.npos)
+    return head + "at " + (keeps_line ? location : location.substr(0, colon));
+  const std::string frame = location + ": ";
   std::string code;
   for (const std::string& detail : violation.details) {
     if (const std::size_t at = detail.find(frame); at != std::string::npos)
       code = detail.substr(at + frame.size());
   }
-  if (!keeps_line) {  // baselines compare this text with their own
-    return signature.erase(file, function - file) + ": " +
-           (code.empty() ? WithoutData(violation.summary) : code);
-  }
-  if (code.empty()) return signature;
-  const std::size_t place = std::min(signature.rfind("at ", file), file);
-  return signature.erase(place, function + 1 - place) + ": " + code;
+  if (code.empty() && keeps_line) return head + "at " + location;
+  return head + location.substr(function + 1) + ": " +
+         (code.empty() ? WithoutData(violation.summary) : code);
 }
 
 }  // namespace
+
+std::string FailureWithoutLocation(const Violation& violation) {
+  const std::size_t size = LocationOf(violation).size();
+  if (size == 0) return "";
+  const std::string& kind = violation.kind;
+  return NameOfKind(violation) + ": " + kind.substr(0, kind.size() - size - std::strlen("at "));
+}
 
 std::string FailureInAnyBuild(const std::optional<Violation>& violation) {
   return violation.has_value() ? NameOfFailure(*violation, /*keeps_line=*/false) : "";

@@ -26,6 +26,8 @@ std::string FailureInAnyBuild(const std::optional<Violation>& violation);
 // The same, but with the line number unless the line's code is known. A hunt counts the failures of
 // each row, and two crashes in one file may differ in nothing but their lines.
 std::string RowOf(const Violation& violation);
+// What no edit of the failing code changes, such as "exception: KeyError: ". "" without a location.
+std::string FailureWithoutLocation(const Violation& violation);
 
 struct BuildRequest {
   std::string protocol;
@@ -56,7 +58,9 @@ struct BuildRequest {
 struct BuildSources {
   std::string directory = {};           // the working directory
   std::vector<std::string> files = {};  // that its nodes have loaded; the main program is first
-  STAMPEDE_FIELDS(BuildSources, directory, files)
+  bool has_node_build = false;          // the build's id covers the program of external nodes
+  std::string executable = {};          // if the nodes are compiled into it
+  STAMPEDE_FIELDS(BuildSources, directory, files, has_node_build, executable)
 };
 
 struct BuildFacts {

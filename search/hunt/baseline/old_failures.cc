@@ -9,10 +9,17 @@
 namespace stampede::internal {
 namespace {
 
+// A row leaves out the data of a summary without a kind, and of a claim. But that data may be all
+// that tells two bugs apart.
+bool IsSameFailure(const Violation& one, const Violation& other) {
+  return RowOf(one) == RowOf(other) && one.invariant == other.invariant &&
+         (!one.kind.empty() || one.summary == other.summary);
+}
+
 bool IsAlike(const RunOutcome& run, const Violation& violation) {
   if (!run.violation.has_value()) return false;
   return (run.violation->step == violation.step && run.violation->node == violation.node) ||
-         RowOf(*run.violation) == RowOf(violation);
+         IsSameFailure(*run.violation, violation);
 }
 
 BuildRequest RequestToRepeat(const ProtocolDriver& protocol, std::string scenario,
@@ -133,7 +140,9 @@ absl::Status OldFailures::error() const {
 bool OldFailures::FailsAlike(const ProtocolDriver& protocol, const std::string& scenario,
                              const Violation& violation) {
   const auto answer = Ask(RequestToRepeat(protocol, scenario, violation));
-  return answer.ok() && IsAlike(answer->result.run, violation);
+  if (!answer.ok() || !answer->result.run.violation.has_value()) return false;
+  return IsAlike(answer->result.run, violation) ||
+         RowOf(*answer->result.run.violation) == RowOf(violation);
 }
 
 bool OldFailures::FailsSeed(const SeededRuns& runs, const RunOutcome& outcome) {
@@ -186,7 +195,7 @@ OldFailures::Examination OldFailures::Examine(const ProtocolDriver& protocol,
   const auto answer = Ask(std::move(request));
   if (!answer.ok() || !answer->result.run.violation.has_value()) return {};
   const RunOutcome& there = answer->result.run;
-  if (RowOf(*there.violation) != RowOf(violation)) {  // then the step of the reduced run decides
+  if (!IsSameFailure(*there.violation, violation)) {  // then the reduced run decides
     const auto test = ParseScenario(reduced->test, protocol.vocabulary());
     if (!test.ok()) return {};
     const RunOutcome here =

@@ -1,5 +1,6 @@
 // The experiments that show a failure to be old. In each, the baseline must fail *alike*: in the
-// same step and node, or in the same row (RowOf). One that cannot be made shows nothing.
+// same step and node, or in the same row (RowOf). Without a kind, it also needs the same summary.
+// An experiment that cannot be made shows nothing.
 #ifndef STAMPEDE_HUNT_BASELINE_OLD_FAILURES_H_
 #define STAMPEDE_HUNT_BASELINE_OLD_FAILURES_H_
 
@@ -46,7 +47,7 @@ class OldFailures {
                       const Violation& violation);
   // The same for the scenario of a run.
   Examination Examine(const SeededRuns& runs, const RunOutcome& outcome);
-  // Tries only the scenario as it is.
+  // Tries only the scenario as it is. This excuses nothing, so any failure in the same row counts.
   bool FailsAlike(const ProtocolDriver& protocol, const std::string& scenario,
                   const Violation& violation);
 

@@ -38,14 +38,10 @@ std::string RoleOfFailure(const SeededRuns& runs, const RunOutcome& outcome) {
 }
 
 std::vector<OverviewRow> OverviewOf(const std::vector<FailedRun>& failed) {
-  std::vector<Violation> violations;
-  violations.reserve(failed.size());
-  for (const FailedRun& run : failed) violations.push_back(run.violation);
-  const auto firsts = FirstsButForKeys(violations);
   std::vector<OverviewRow> rows;
   std::map<std::string, std::size_t> row_of;  // by signature
   for (const FailedRun& run : failed) {
-    const std::string& signature = firsts.at(SignatureOf(run.violation));
+    const std::string signature = SignatureOf(run.violation);
     const auto [index, is_new] = row_of.emplace(signature, rows.size());
     if (is_new) rows.emplace_back().failure = NameOfRow(run.violation, signature);
     OverviewRow& row = rows[index->second];

@@ -20,11 +20,25 @@
 namespace stampede::internal {
 namespace {
 
+// The location of an exception or a crash was only in its signature. No other signature has a digit
+// after a colon.
+void MoveLocationToKind(const std::string& signature, Violation& violation) {
+  const std::string head = NameOfKind(violation) + ": ";
+  const auto is_line = [](char colon, char next) {
+    return colon == ':' && '0' <= next && next <= '9';
+  };
+  const bool has_kind = !violation.kind.empty() && violation.kind != kAssertionKind;
+  if (has_kind || !signature.starts_with(head)) return;
+  const std::string kind = signature.substr(head.size());
+  if (std::ranges::adjacent_find(kind, is_line) != kind.end()) violation.kind = kind;
+}
+
 // The same violations may have had other signatures.
 void RenewSignatures(HuntFolderContents& contents) {
   std::map<std::string, std::set<std::string>> renewed;
   for (RecordedFinding& finding : contents.findings) {
     if (!finding.outcome.has_value() || !finding.outcome->violation.has_value()) continue;
+    MoveLocationToKind(finding.signature, *finding.outcome->violation);
     std::set<std::string>& of_stored = renewed[finding.signature];
     of_stored.insert(finding.signature = SignatureOf(*finding.outcome->violation));
   }

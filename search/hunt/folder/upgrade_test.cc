@@ -27,6 +27,14 @@ TEST(FolderUpgrade, RecomputesTheSignaturesOfFindingsAndGroups) {
   EXPECT_EQ(contents.groups[0].kinds, std::vector{signature});
 }
 
+TEST(FolderUpgrade, KeepsTheLocationOfAnExceptionWithoutAKind) {
+  HuntFolderContents contents = FolderWithViolation("exception", "r0 threw KeyError: 'k0'");
+  const std::string signature = "exception: KeyError: at node.py:12 in on_timer";
+  contents.findings[0].signature = signature;
+  Upgrade(contents);
+  EXPECT_EQ(contents.findings[0].signature, signature);
+}
+
 TEST(FolderUpgrade, MatchesAnEntryInEarlierWording) {
   FindingReport report;
   report.outcome.violation = {

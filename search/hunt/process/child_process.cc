@@ -23,6 +23,7 @@
 #include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/system_process.h"
 #include "stampede/hunt/process/usable_machine.h"
+#include "stampede/sim/engine/fatal_kind.h"
 #include "stampede/sim/run.h"
 
 namespace stampede {
@@ -208,7 +209,13 @@ FatalStep Death::AsFatalStep(std::uint64_t run_number) const {
 
 Violation Death::AsViolation() const {
   const FatalStep fatal = AsFatalStep(run);
-  return {fatal.invariant, fatal.summary, fatal.details, step, at, node};
+  return {fatal.invariant,
+          fatal.summary,
+          fatal.details,
+          step,
+          at,
+          node,
+          internal::KindOfFatalStep(fatal)};
 }
 
 RunOutcome Death::AsOutcome() const {

@@ -180,24 +180,34 @@ def test_a_rename_with_other_timing_is_not_new(tmp_path):
     code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
     assert code == 4 and "Cannot tell" in said, said
 
-    # A crash of the same shape in another function is another crash.
-    call = "self.gossip()\n    def gossip(self):\n        self.{0}[0]"
-    gossips = source.replace("self.{0}[0]", call)
-    (tmp_path / "new.py").write_text(gossips.format("peers", 2))
-    code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
-    assert code == 1 and "New failure" in said, said
-
-    # One search and replace changes both the function and its code.
-    (tmp_path / "old.py").write_text(gossips.replace("gossip", "read_slot").format("slot_table", 1))
-    for function, name, expected in [
-        ("read_cell", "cell_table", 4),
-        ("read_slot_id", "slot_id_table", 4),
-        ("read_slot_id", "slotIdTable", 4),
-        ("read_cell", "peer_table", 1),
-    ]:
-        (tmp_path / "new.py").write_text(gossips.replace("gossip", function).format(name, 2))
+    # The failing code may have moved to any function, but it keeps the type of its exception.
+    for code_of_gossip, expected in ("self.{0}[0]", 4), ("self.{0}.peers", 1):
+        call = "self.gossip()\n    def gossip(self):\n        " + code_of_gossip
+        (tmp_path / "new.py").write_text(source.replace("self.{0}[0]", call).format("peers", 2))
         code, said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))
         assert code == expected, said
+
+
+@pytest.mark.parametrize(
+    ("verdict", "expected"),
+    [
+        ("'the check \"log\" fails'", "old"),
+        ("'the check \"vote\" fails'", "cannot-tell"),
+        ("stampede.Violation('the check \"vote\" fails', kind='check')", "old"),
+    ],
+)
+def test_without_a_kind_only_the_same_summary_excuses_a_failure(tmp_path, verdict, expected):
+    source = "import stampede\nclass Node(stampede.Node):\n    ticks = 0\n"
+    source += "    def on_start(self): self.env.set_timer('t', 0.01)\n"
+    source += "    def on_timer(self, timer): self.ticks += 1; self.on_start()\n"
+    source += "def holds(nodes): return all(one.ticks < {} for one in nodes.values()) or {}\n"
+    source += "stampede.serve(Node, name='t', timers=['t'], invariants=[holds])\n"
+    (tmp_path / "old.py").write_text(source.format(1, verdict.replace("vote", "log")))
+    (tmp_path / "new.py").write_text(source.format(2, verdict))
+    baseline = f"{COMMAND} --node {shlex.quote(python(tmp_path / 'old.py'))}"
+    options = ["--runs=3", "--no-shrink", "--format=json", "--baseline", baseline]
+    said = stampede(*HUNT, *options, node=python(tmp_path / "new.py"))[1]
+    assert json_of("hunt", said)["baseline"][0]["status"] == expected, said
 
 
 @pytest.mark.parametrize(
@@ -275,6 +285,52 @@ def test_a_baseline_must_not_load_the_sources_of_this_checkout(tmp_path, command
         options = {"node": "python3 node.py", "cwd": tmp_path / "new", "env": {"PYTHONPATH": own}}
         code, said = stampede(*words, **options)
         assert code == expected and ("of this checkout" in said) == (code == 2), said
+
+
+@pytest.mark.parametrize(
+    ("changed", "installed", "expected"),
+    [
+        (["src/store/rules.py"], "new", 1),
+        (["src/store/rules.py", "node.py"], "new", 1),
+        (["src/store/rules.py"], "old", 1),
+        (["tests/rules.py", "README.md"], "new", 0),
+    ],
+)
+def test_a_baseline_with_the_same_installed_code_excuses_nothing(
+    tmp_path, changed, installed, expected
+):
+    source = "import store.rules\n" + (HERE / "python/lottery.py").read_text()
+    for version in "old", "new":
+        for name in "src/store/__init__.py", "src/store/rules.py", "tests/rules.py", "README.md":
+            (tmp_path / version / name).parent.mkdir(parents=True, exist_ok=True)
+            (tmp_path / version / name).write_text("")
+        (tmp_path / version / "node.py").write_text(source)
+    for name in changed:
+        (tmp_path / "new" / name).write_text((tmp_path / "old" / name).read_text() + "# new\n")
+    shutil.copytree(tmp_path / installed / "src", tmp_path / "site")
+    baseline = f"cd ../old && {COMMAND} --node 'python3 node.py'"
+    words = ["hunt", *DRAWS, "--runs=10", "--jobs=1", "--no-shrink", "--baseline", baseline]
+    env = {"PYTHONPATH": str(tmp_path / "site"), "RULES": "A:0-50@1"}
+    code, said = stampede(*words, node="python3 node.py", cwd=tmp_path / "new", env=env)
+    assert code == expected and ("differ in store/rules.py" in said) == bool(code), said
+
+
+@pytest.mark.parametrize(
+    ("changed", "is_rebuilt", "expected"),
+    [("log.cc", False, 1), ("log.cc", True, 0), ("README.md", False, 0)],
+)
+def test_a_baseline_with_the_same_program_excuses_nothing(tmp_path, changed, is_rebuilt, expected):
+    for version in "old", "new":
+        (tmp_path / version).mkdir()
+        shutil.copy2(os.environ["STAMPEDE"], tmp_path / version / "program")
+        (tmp_path / version / changed).write_text("// " + version)
+        if is_rebuilt:
+            (tmp_path / version / "program").touch()
+    defect = "--defect=heartbeat-truncates"
+    baseline = f'f() {{ cd ../old && ./program "$@" {defect}; }}; f'
+    hunt = ["hunt", "raft", defect, "--seed=1", "--runs=40", "--no-shrink", "--baseline", baseline]
+    code, said = stampede(*hunt, cwd=tmp_path / "new", program=tmp_path / "new/program")
+    assert code == expected and ("differ in log.cc" in said) == bool(code), said
 
 
 def test_both_builds_may_share_a_copy_of_our_package(tmp_path):
@@ -357,7 +413,7 @@ def test_a_failure_keeps_its_row_when_its_line_moves(tmp_path):
     ):
         (tmp_path / f"{name}.py").write_text(source.format(code))
     baseline = f"{COMMAND} --node {shlex.quote(python(tmp_path / 'old.py'))}"
-    for name, expected in ("moved", "old"), ("other", "new"):
+    for name, expected in ("moved", "old"), ("other", "cannot-tell"):
         options = ["--runs=3", "--no-shrink", "--format=json", "--baseline", baseline]
         said = stampede(*HUNT, *options, node=python(tmp_path / f"{name}.py"))[1]
         assert json_of("hunt", said)["baseline"][0]["status"] == expected, said
@@ -401,7 +457,7 @@ def test_a_baseline_that_fails_later_excuses_nothing(tmp_path):
     [
         "echo 'stampede-build 99.0' #",
         """f() { [ "$1" = hunt ] && echo '  --keep-going'; }; f""",  # from before baselines
-        f"""f() {{ {COMMAND} "$@" | sed -u 's/requests 2/requests 1/'; }}; f""",
+        f"""f() {{ {COMMAND} "$@" | sed -u 's/requests 3/requests 2/'; }}; f""",
         f"""f() {{ {COMMAND} "$@" | sed -u 's/,.has_digests.:true//'; }}; f""",
     ],
 )

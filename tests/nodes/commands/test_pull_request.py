@@ -216,16 +216,17 @@ def test_a_stale_test_fails_the_job_after_the_hunt(repository):
     assert code == 4 and "stale" in summary and "Hunt: no new failure" in summary
 
 
-def test_only_a_doubt_is_a_warning(repository):
+def test_a_doubt_fails_the_job_unless_it_is_allowed(repository):
     repository.change("A:0-100@1x2", "A:0-40@1x1")
-    code, said, summary = repository.check(GITHUB_ACTIONS="true")
-    assert code == 0 and "cannot tell" in summary and "::warning" in said
-    assert repository.check(STAMPEDE_CANNOT_TELL="1")[0] == 1
+    code, _, summary = repository.check()
+    assert code == 4 and "FAILED, because it cannot tell" in summary
+    code, said, summary = repository.check(GITHUB_ACTIONS="true", STAMPEDE_CANNOT_TELL="0")
+    assert code == 0 and "Hunt: cannot tell" in summary and "::warning" in said
 
 
 def test_a_doubt_fails_the_job_if_no_run_gets_past_a_failure(repository):
     repository.change("A:0-100@1x2 B:0-100@2", "A:0-40@1x1 B:0-100@2")
-    code, said, summary = repository.check()
+    code, said, summary = repository.check(STAMPEDE_CANNOT_TELL="0")
     assert code == 4 and "Cannot tell" in said and "too little was checked" in summary
 
 

@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/baseline/builds.h"
 #include "stampede/cli/internal/progress.h"
+#include "stampede/core/internal/node_language.h"
+#include "stampede/hunt/baseline/checkouts.h"
 #include "stampede/hunt/baseline/old_failures.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/internal/json_spans.h"
@@ -27,7 +29,7 @@ class BaselineProcess final : public Baseline {
       if (answer.ok()) {
         introduction_ = IntroduceBaseline(old_.setup(), *protocol, answer->facts);
         id_ = answer->facts.id + answer->facts.defect;
-        return CheckSources(old_.setup().own.sources, answer->facts.sources);
+        return internal::CheckSources(old_.setup().own, answer->facts);
       }
       if (!absl::IsInvalidArgument(answer.status())) return answer.status();
       first.Update(answer.status());
@@ -119,12 +121,15 @@ internal::ServedBuild ThisBuild(const CommandContext& context, const std::string
     return std::shared_ptr<const SeededRuns>(std::move(chosen->runs));
   };
   std::error_code unknown;
-  return {std::string(StampedeVersion()),
-          BuildId() + context.node_build,
-          defect,
-          {std::filesystem::current_path(unknown), context.node_sources},
-          children.limits(),
-          open};
+  return {
+      std::string(StampedeVersion()),
+      BuildId() + context.node_build,
+      defect,
+      {std::filesystem::current_path(unknown), context.node_sources, !context.node_build.empty(),
+       internal::NodesAreExternal() ? ""
+                                    : std::filesystem::read_symlink("/proc/self/exe", unknown)},
+      children.limits(),
+      open};
 }
 
 internal::BuildSetup SetupOfBuilds(const std::string& command, const CommandContext& context,
@@ -133,29 +138,6 @@ internal::BuildSetup SetupOfBuilds(const std::string& command, const CommandCont
            std::string(StampedeVersion()), [] { return ListenForInterrupts().load(); }},
           ThisBuild(context, chosen == nullptr ? "" : chosen->choices.defect, children),
           chosen == nullptr ? "" : chosen->run_options};
-}
-
-absl::Status CheckSources(const internal::BuildSources& own,
-                          const internal::BuildSources& baseline) {
-  namespace fs = std::filesystem;
-  if (own.files.empty() || baseline.files.empty()) return absl::OkStatus();
-  // Two places that correspond to each other if the baseline has its own checkout.
-  for (const auto& [here, there] :
-       {std::pair<fs::path, fs::path>(own.directory, baseline.directory),
-        {fs::path(own.files[0]).parent_path(), fs::path(baseline.files[0]).parent_path()}}) {
-    for (const std::string& file : baseline.files) {
-      const fs::path copy = (there / fs::path(file).lexically_relative(here)).lexically_normal();
-      std::error_code unknown;
-      if (std::ranges::count(own.files, file) == 0 || !fs::exists(copy, unknown) ||
-          fs::equivalent(copy, file, unknown))
-        continue;
-      return absl::InvalidArgumentError(
-          OneLine("it loads " + file + " of this checkout, and not its own " + copy.string()) +
-          ", so it would have each new bug too. Put its sources first on PYTHONPATH in its "
-          "command, ahead of an editable install");
-    }
-  }
-  return absl::OkStatus();
 }
 
 std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolDriver& protocol,

@@ -67,7 +67,7 @@ inline internal::IsOldFailure RuleForScenarios(Baseline* baseline) {
 
 // Starts the command, and checks that it can make the `chosen` runs. Without them, it must have one
 // of the context's protocols. Returns null if there is no command, and also if the baseline has
-// another Stampede version: then `caveats` gets one that says so.
+// another Stampede version, or runs the code of this build: then `caveats` gets one that says so.
 // REQUIRES: the arguments outlive the result.
 absl::StatusOr<std::unique_ptr<Baseline>> StartBaseline(const std::string& command,
                                                         const CommandContext& context,

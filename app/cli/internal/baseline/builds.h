@@ -21,10 +21,6 @@ internal::ServedBuild ThisBuild(const CommandContext& context, const std::string
 internal::BuildSetup SetupOfBuilds(const std::string& command, const CommandContext& context,
                                    const ChosenRuns* chosen, const ChildOptions& children);
 
-// Fails if the baseline loads a source file of this build although it has its own copy.
-absl::Status CheckSources(const internal::BuildSources& own,
-                          const internal::BuildSources& baseline);
-
 // Names the baseline, and says what a reader must know about it.
 std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolDriver& protocol,
                               const internal::BuildFacts& baseline);

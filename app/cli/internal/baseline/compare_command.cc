@@ -8,12 +8,14 @@
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/baseline/builds.h"
 #include "stampede/cli/internal/progress.h"
+#include "stampede/hunt/baseline/checkouts.h"
 #include "stampede/hunt/baseline/comparison.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/process_hunt.h"
+#include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/scenarios/internal/layout_json.h"
 
@@ -78,9 +80,9 @@ class OneComparison {
 
   int Run() {
     const absl::Status status = Compare();
-    if (absl::IsCancelled(status)) return kWasInterrupted;
+    if (absl::IsCancelled(status)) return internal::Decide({.interrupted = true}).code;
     if (!status.ok()) return RefuseInput(status);
-    const int code = ExitCode();
+    const int code = internal::Decide(CollectEvidence()).code;
     options_.format == "json" ? WriteJson(code) : WriteText();
     return code;
   }
@@ -97,7 +99,7 @@ class OneComparison {
     }
     const auto facts = pairs[0].AskBoth({});
     if (!facts.ok()) return facts.status();
-    if (auto status = CheckSources(setup.own.sources, (*facts)[0].facts.sources); !status.ok())
+    if (auto status = internal::CheckSources(setup.own, (*facts)[0].facts); !status.ok())
       return internal::InFile("--baseline", status);
     if (options_.format == "human") {
       std::cout << "Comparing " << OneLine(chosen_.protocol->title()) << ": hunt seed "
@@ -137,13 +139,15 @@ class OneComparison {
                      WriteScenario(*group.scenario, chosen_.protocol->vocabulary(), ""));
   }
 
-  int ExitCode() const {
-    int code = result_.groups.empty() || options_.exit_zero ? kNothingFound : kViolationFound;
-    if (!result_.nondeterministic.empty()) code = FirstOf(code, kNondeterminism);
-    if (result_.interrupted) code = FirstOf(code, kWasInterrupted);
-    if (result_.runs == 0 || (result_.groups.empty() && !result_.not_compared.empty()))
-      code = FirstOf(code, kUndecided);
-    return code;
+  internal::Evidence CollectEvidence() const {
+    using Wish = internal::Evidence::Wish;
+    return {.wish = options_.exit_zero ? Wish::kEither : Wish::kNoViolation,
+            .checked = result_.runs,
+            .violations = result_.groups.size(),
+            .contradictions = result_.nondeterministic.size(),
+            .undecided = result_.not_compared.size(),
+            .not_run = options_.plan.time.has_value() ? 0 : options_.plan.runs - result_.runs,
+            .interrupted = result_.interrupted};
   }
 
   std::string ReplayCommand(std::uint64_t run_seed) const {

@@ -8,8 +8,9 @@ set -u
 build() { project-build; }
 program="project-command"
 runs=${STAMPEDE_RUNS:-project-runs}
-# The exit code if the hunt cannot tell whether a failure is new. 0 only warns, and 1 fails the job.
-cannot_tell=${STAMPEDE_CANNOT_TELL:-0}
+# The exit code if the hunt cannot tell whether a failure is new. 0 only warns, and so lets
+# a new bug pass if it resembles an open one.
+cannot_tell=${STAMPEDE_CANNOT_TELL:-4}
 
 branch=${1:-origin/main}
 findings=stampede-findings
@@ -154,7 +155,8 @@ case $hunt:$doubts in
   4:cannot-tell)
     hunt=$cannot_tell
     result="cannot tell whether a failure is new. Fixing the open bug ends the doubt. See $findings/hunt"
-    warn "The hunt $result." ;;
+    warn "The hunt $result."
+    [ "$hunt" = 0 ] || result="FAILED, because it $result" ;;
   4:*) result="FAILED, because too little was checked" ;;
   *) result="FAILED with exit code $hunt" ;;
 esac
