@@ -23,9 +23,9 @@ class Diary {
  public:
   static constexpr auto kName = "diary";
   static constexpr auto kMessages = Names("Unused");
-  enum class Defect { kNone, kNoSync, kIgnoresErrors, kBoth, kThrows, kCounts };
+  enum class Defect { kNone, kNoSync, kIgnoresErrors, kThrows, kCounts };
   friend constexpr auto EnumNames(Defect) {
-    return Names("none", "no-sync", "ignores-errors", "both", "throws", "counts");
+    return Names("none", "no-sync", "ignores-errors", "throws", "counts");
   }
 
   explicit Diary(hosted::Env& env) : env_(env), files_(env.file_system()) {
@@ -41,7 +41,7 @@ class Diary {
   void OnMessage(const hosted::Message&) {}
 
  private:
-  bool Has(Defect bug) const { return env_.IsPlanted(bug) || env_.IsPlanted(Defect::kBoth); }
+  bool Has(Defect bug) const { return env_.IsPlanted(bug); }
   void Tick() {
     env_.SetTimer(Milliseconds(10), [this] { Tick(); });
   }
@@ -236,25 +236,6 @@ TEST(Kinds, OneBugIsOneKindWhateverCrashShowsIt) {
   }
 }
 
-TEST(Kinds, WithACorpusTwoBugsWithOneMessageStayTwoAlsoInTheFolder) {
-  const std::string folder = NewFolder() + "/hunt";
-  const std::string both = kDiaryHunt + "both --out " + folder + " --corpus " + folder;
-  const auto findings = FindingsOf(both + "-known");
-  ASSERT_EQ(findings.size(), 2u);
-  EXPECT_NE(FaultsInFile(findings[0]["scenario"]).contains("read-errors"),
-            FaultsInFile(findings[1]["scenario"]).contains("read-errors"));
-  const Json status = *ParseJson(Stampede("status --format json " + folder, ShippedAndDiary()).out);
-  const auto resumed = FindingsOf(both + "-also-known --resume");
-  ASSERT_EQ(resumed.size(), 2u);
-  std::multiset<Json> counted;
-  for (const Json& group : status["hunt"]["groups"]) counted.insert(group["count"]);
-  EXPECT_EQ(counted, (std::multiset<Json>{findings[0]["count"], findings[1]["count"]}));
-  for (std::size_t i = 0; i < 2; ++i) {
-    EXPECT_EQ(resumed[i]["group"], findings[i]["group"]);
-    EXPECT_EQ(resumed[i]["count"], findings[i]["count"]);
-  }
-}
-
 TEST(Kinds, KeysInAMessageMakeNoKinds) {
   const auto findings = FindingsOf(
       "diary --replicas 1 --seed 1 --runs 12 --keep-going --defect throws --faults none "
@@ -293,21 +274,21 @@ TEST(Tear, KeepsTheWritesThatItNames) {
     EXPECT_EQ(run(wrong), 2) << wrong;
 }
 
-// An earlier version left the faults out of the signature, whose hash names the entry.
-TEST(Kinds, AnEntryOfAnEarlierCorpusIsStillKnown) {
+// Earlier releases had finer signatures, whose hash names the entry, and more keys.
+TEST(Kinds, AnEntryOfAnEarlierCorpusStillStandsForItsGroup) {
   const std::string corpus = NewFolder();
   const std::string hunt = "diary --replicas 1 --seed 1 --defect no-sync --corpus " + corpus;
   const std::string id = FindingsOf(hunt).at(0)["group"];
   const std::string earlier = corpus + "/diary/0123456789ab";
   std::filesystem::rename(corpus + "/diary/" + id, earlier);
   Json entry = *ParseJson(TextOf(earlier + "/entry.json"));
-  const std::string signature = entry["signature"];
-  entry["signature"] = signature.substr(0, signature.find(" with "));
-  entry.erase("tells_causes");
+  entry["signature"] = entry["invariant"].get<std::string>() + " at a replica with unsynced";
+  entry["tells_causes"] = true;
+  entry["signatures"] = entry["path"] = Json::array({"boot"});
   std::ofstream(earlier + "/entry.json") << entry;
   const Result again = Stampede("hunt " + hunt + " --jobs 1 --allow-known", ShippedAndDiary());
-  EXPECT_EQ(again.code, 0) << again.err;
-  EXPECT_THAT(again.out, testing::HasSubstr("Known, as 0123456789ab"));
+  EXPECT_EQ(again.code, 1) << again.err;
+  EXPECT_THAT(again.out, testing::HasSubstr("still fails (allowed by --allow-known)"));
   EXPECT_FALSE(std::filesystem::exists(corpus + "/diary/" + id));
 }
 

@@ -277,13 +277,11 @@ Complaints ForbiddenIncludes(const File& file) {
 }
 
 // A folder of hunt/ includes only itself and those before it. The files of hunt/ itself join them.
-// None includes hunt/known/, which guesses whether findings are one bug.
 Complaints ArrowsBackUp(const File& file) {
   static constexpr std::string_view kLayers[] = {
       "hunt/files/",  "hunt/process/",    "hunt/runs/", "hunt/findings/",
       "hunt/folder/", "hunt/scoreboard/", "hunt/"};
   const auto layer = [](std::string_view path) {
-    if (path.starts_with("hunt/known/")) return std::end(kLayers);
     return std::ranges::find_if(kLayers, [&](auto folder) { return path.starts_with(folder); });
   };
   Complaints complaints;
@@ -631,7 +629,6 @@ TEST(RulesOfFolders, Fire) {
   const std::string text = "#include \"stampede/hunt/runs/hunt.h\"\n";
   EXPECT_THAT(ArrowsBackUp({"hunt/process/a.cc", text}), SizeIs(1));
   EXPECT_THAT(ArrowsBackUp({"hunt/folder/a.cc", text}), IsEmpty());
-  EXPECT_THAT(ArrowsBackUp({"hunt/a.cc", "#include \"stampede/hunt/known/a.h\"\n"}), SizeIs(1));
   EXPECT_THAT(CrowdedFolders(std::vector<File>(51, {"sim/a.h", ""})), SizeIs(1));
   EXPECT_THAT(CrowdedFolders(std::vector<File>(50, {"sim/a.h", ""})), IsEmpty());
 }

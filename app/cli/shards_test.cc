@@ -214,16 +214,17 @@ TEST(Corpus, KnownFindingsAreRunFirstAndNewOnesEnter) {
   const Result second = Stampede(hunt);
   EXPECT_EQ(second.code, 1);
   EXPECT_THAT(second.out, HasSubstr("quorum-durability: still fails"));
-  EXPECT_THAT(second.out, HasSubstr("Known, as "));
   EXPECT_LT(second.out.find("still fails"), second.out.find("60 runs"));
-  EXPECT_EQ(Stampede(hunt + " --allow-known").code, 0) << "all of it is known";
+  EXPECT_EQ(Stampede(hunt + " --allow-known").code, 1) << "random runs fail too";
+  EXPECT_EQ(
+      Stampede("hunt " + kDefect + "--runs 0 --allow-known --corpus " + folder + "/kept").code, 0);
   // Without --keep-going it ends the hunt, as any finding does.
   const std::string first_only = "hunt " + kDefect + "--runs 60 --corpus " + folder + "/kept";
   const auto entries =
       std::ranges::distance(std::filesystem::directory_iterator(folder + "/kept/vsr"));
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["known_failing"], entries);
   EXPECT_EQ(LastJson(Stampede(first_only + " --format json"))["runs"], 0);
-  EXPECT_THAT(Stampede(first_only).out, HasSubstr("A known finding fails, so the hunt stops"));
+  EXPECT_THAT(Stampede(first_only).out, HasSubstr("A corpus entry fails, so the hunt stops"));
   EXPECT_THAT(Stampede(first_only).out, HasSubstr("No new runs were tried."));
   EXPECT_EQ(Stampede(first_only).code, 1);
   EXPECT_EQ(Stampede(first_only + " --exit-zero").code, 0);

@@ -77,7 +77,8 @@ merge:
     when: always
   script:
     - mkdir -p corpus
-    - for shard in shards/*/corpus; do [ ! -d "$shard" ] || cp -rn "$shard/." corpus; done
+    # This overwrites the cached entries, because the shards mark those that are fixed.
+    - for shard in shards/*/corpus; do [ ! -d "$shard" ] || cp -r "$shard/." corpus; done
     # Fails if there are findings (1), or runs that were not made (130).
     - stampede merge shards/*/hunt -o merged
   artifacts:

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/replay/shrink/scenario_edits.h"
@@ -47,18 +46,6 @@ std::pair<std::string, std::int64_t> StrengthOf(const TimedFault& timed) {
   scenario::Action action = scenario::Inject{timed, std::nullopt, false};
   const Duration* amount = scenario::edits::AmountOf(action);
   return {NameOfFault(timed), amount == nullptr ? 1 : amount->microseconds()};
-}
-
-// An upgrade is also a restart. Of the losses the strongest come first, because taking one away
-// leaves the next weaker.
-std::vector<std::string_view> AllCauses() {
-  std::vector<std::string_view> causes = {"upgrade", "everything", "corrupted", "stale", "rot",
-                                          "garbage", "torn",       "unsynced",  "kill",  "restart"};
-  for (const FaultRow& row : kFaultTable) {
-    if (row.role == FaultRole::kCause && std::ranges::count(causes, row.name) == 0)
-      causes.push_back(row.name);
-  }
-  return causes;
 }
 
 void RemoveCause(std::string_view cause, const ProtocolDriver& protocol,
@@ -184,43 +171,10 @@ std::vector<FaultKind> FaultTypesOf(const scenario::Scenario& scenario,
   return kinds;
 }
 
-bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
-              const ProtocolDriver& protocol) {
-  if (FaultsOf(scenario).contains(cause)) return true;
-  // Only the protocol tells an action from a timer.
-  return WithoutCause(scenario, cause, protocol) != scenario;
-}
-
 scenario::Scenario WithoutCause(scenario::Scenario scenario, std::string_view cause,
                                 const ProtocolDriver& protocol) {
   RemoveCause(cause, protocol, scenario);
   return scenario;
-}
-
-std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes) {
-  return causes.empty() || story.empty() ? story : story + " with " + absl::StrJoin(causes, ", ");
-}
-
-scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
-                                  const ProtocolDriver& protocol) {
-  for (const std::string_view cause : AllCauses()) {
-    if (std::ranges::find(kept, cause) == kept.end()) RemoveCause(cause, protocol, scenario);
-  }
-  return scenario;
-}
-
-std::vector<std::string> NeededCauses(scenario::Scenario scenario, const ProtocolDriver& protocol,
-                                      const std::function<bool(const scenario::Scenario&)>& fails) {
-  std::vector<std::string> needed;
-  for (const std::string_view cause : AllCauses()) {
-    scenario::Scenario without = WithoutCause(scenario, cause, protocol);
-    if (without == scenario || fails(without)) {
-      scenario = std::move(without);
-    } else {
-      needed.emplace_back(cause);
-    }
-  }
-  return needed;
 }
 
 }  // namespace stampede::internal

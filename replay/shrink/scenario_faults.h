@@ -1,9 +1,8 @@
-// Which faults a scenario has, and which of them its violation needs.
+// Which faults a scenario has.
 #ifndef STAMPEDE_REPLAY_SHRINK_SCENARIO_FAULTS_H_
 #define STAMPEDE_REPLAY_SHRINK_SCENARIO_FAULTS_H_
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -34,20 +33,8 @@ ReplicaSet LostForGood(const scenario::Scenario& scenario);
 // A *cause* is a kind of fault that takes code of its own to survive: a restart, each loss of a
 // disk, a duplicate, an operator's action, and each fault of files, sockets, threads and server
 // processes. Lost and late messages are none, because many different faults bring them about.
-
-bool HasCause(const scenario::Scenario& scenario, const std::string& cause,
-              const ProtocolDriver& protocol);
-// The signature of a group. `story` is the signature of its SiteOf().
-std::string SignatureWithCauses(const std::string& story, const std::vector<std::string>& causes);
-
 scenario::Scenario WithoutCause(scenario::Scenario scenario, std::string_view cause,
                                 const ProtocolDriver& protocol);
-// The scenario with no causes but those in `kept`. A crash stays, but loses less or has no restart.
-scenario::Scenario WithOnlyCauses(scenario::Scenario scenario, const std::vector<std::string>& kept,
-                                  const ProtocolDriver& protocol);
-// The causes without which the scenario no longer `fails`, in a fixed order.
-std::vector<std::string> NeededCauses(scenario::Scenario scenario, const ProtocolDriver& protocol,
-                                      const std::function<bool(const scenario::Scenario&)>& fails);
 
 }  // namespace stampede::internal
 

@@ -207,7 +207,7 @@ class ScheduleReducer {
         })) {
       return false;
     }
-    signature_ = options_.identity(*outcome.violation);
+    signature_ = SignatureOf(*outcome.violation);
     events_ = std::move(observer.events);
     boot_entropy_ = std::move(observer.boot_entropy);
     upgraded_before_boot_ = std::move(observer.upgraded_before_boot);
@@ -424,7 +424,7 @@ class ScheduleReducer {
            !(options_.refuses && options_.refuses(schedule, *result.run.violation));
   }
   bool IsTheViolation(const RunOutcome& outcome) const {
-    return outcome.violation.has_value() && options_.identity(*outcome.violation) == signature_;
+    return outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature_;
   }
 
   // Executes one event. Returns false if the event is not possible.
@@ -720,7 +720,7 @@ std::optional<scenario::Scenario> ProtocolDriver::Schedule(
     const scenario::Scenario& scenario, const std::function<bool()>& stop) const {
   auto spec = SpecOfScenario(*this, scenario);
   if (!spec.ok()) return std::nullopt;
-  return ReduceToSchedule(*this, scenario, *spec, nullptr, {SignatureOf, stop});
+  return ReduceToSchedule(*this, scenario, *spec, nullptr, {stop});
 }
 
 std::optional<scenario::Scenario> GuardedSchedule(const ProtocolDriver& protocol,

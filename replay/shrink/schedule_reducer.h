@@ -11,8 +11,6 @@
 namespace stampede {
 
 struct ScheduleOptions {
-  // Violations with equal results are the same failure.
-  std::function<std::string(const Violation&)> identity;
   std::function<bool()> stop;  // polled between runs
   // Also removes the events in other orders, and in pairs. That takes several times as many runs.
   bool is_thorough = true;

@@ -14,7 +14,6 @@ stampede_library(hunt
     executor.h finding_groups.h
     baseline/build_pair.h baseline/build_process.h baseline/comparison.h baseline/old_failures.h
     baseline/baseline_hunt.h baseline/failure_rates.h
-    known/groups_by_site.h known/known_findings.h known/same_site.h
     files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
     files/output_file.h files/text_style.h
     findings/finding_page.h findings/finding_report.h findings/history_page.h findings/last_events.h
@@ -35,7 +34,6 @@ stampede_library(hunt
     executor.cc finding_groups.cc
     baseline/build_pair.cc baseline/build_process.cc baseline/comparison.cc baseline/old_failures.cc
     baseline/baseline_hunt.cc baseline/failure_rates.cc
-    known/groups_by_site.cc known/known_findings.cc known/same_site.cc
     files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
     findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc
     findings/assumptions.cc findings/finding_text.cc findings/overview.cc findings/reading_cost.cc
@@ -60,7 +58,7 @@ stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume)|
 
 stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
     runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
-    findings/overview_test.cc findings/reading_cost_test.cc folder/upgrade_test.cc ../../replay/failure_site_test.cc
+    findings/overview_test.cc findings/reading_cost_test.cc folder/upgrade_test.cc
     baseline/failure_rates_test.cc process/handover_test.cc process/limits_test.cc process/usable_machine_test.cc DEPENDS stampede::hunt
   LONG_CASES
     ScoreboardFile.OfTooManyHuntsIsRefused)

@@ -64,7 +64,6 @@ bool FindingGroups::IsReporting() {
 }
 
 void FindingGroups::Keep(FindingReport report) {
-  report.signature = SignatureOfGroup(report);
   // A resumed hunt shrinks a provisional scenario from the start, and may not have got as far.
   const auto known = groups_.find(GroupId(report.signature));
   const bool is_worse = report.interrupted && known != groups_.end() &&
@@ -131,16 +130,6 @@ absl::Status FindingGroups::ReportFirst(const Finding& finding, const std::atomi
   return absl::OkStatus();
 }
 
-absl::Status FindingGroups::AssignToGroups(const std::vector<const Finding*>& alike,
-                                           const std::atomic<bool>&, Members& members, Groups&) {
-  for (const Finding* finding : alike) {
-    // The directory may be from a hunt with a corpus, which splits groups further.
-    const auto stored = stored_.find(finding->run);
-    members[finding->run] = stored != stored_.end() ? stored->second : reported_.at(alike[0]->run);
-  }
-  return absl::OkStatus();
-}
-
 absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Finding>& findings,
                                                             const std::atomic<bool>& stop) {
   waiting_.clear();
@@ -162,20 +151,18 @@ absl::StatusOr<FindingGroups::Groups> FindingGroups::Finish(const std::vector<Fi
   }
   finished.untold_kinds = signatures.size() - std::min(signatures.size(), setup_.most);
   signatures.resize(signatures.size() - finished.untold_kinds);
-  // After an interrupt, each signature should have a report before any has two.
-  for (const std::string& signature : signatures) {
-    if (auto status = ReportFirst(*by_signature[signature][0], stop, finished); !status.ok())
-      return status;
-  }
   Members group_of;
   for (const std::string& signature : signatures) {
     const std::vector<const Finding*>& alike = by_signature[signature];
-    if (!reported_.contains(alike[0]->run)) continue;
-    if (auto status = AssignToGroups(alike, stop, group_of, finished); !status.ok()) return status;
-    signatures_tell &= std::ranges::all_of(alike, [&](const Finding* finding) {
-      const auto own = group_of.find(finding->run);
-      return own == group_of.end() || own->second == reported_.at(alike[0]->run);
-    });
+    if (auto status = ReportFirst(*alike[0], stop, finished); !status.ok()) return status;
+    const auto first = reported_.find(alike[0]->run);
+    if (first == reported_.end()) continue;
+    for (const Finding* finding : alike) {
+      // An earlier release may have split the findings of one signature.
+      const auto stored = stored_.find(finding->run);
+      group_of[finding->run] = stored != stored_.end() ? stored->second : first->second;
+      signatures_tell &= group_of[finding->run] == first->second;
+    }
   }
   if (setup_.folder != nullptr) {
     setup_.folder->ClearDrafts();

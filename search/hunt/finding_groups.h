@@ -38,7 +38,6 @@ class FindingGroups {
   };
   // Everything that `setup` points to must outlive this object.
   explicit FindingGroups(Setup setup);
-  virtual ~FindingGroups() = default;
 
   // During the hunt, a child process of the lowest priority reports findings in the background, so
   // that a killed hunt leaves reports too. Does nothing with `in_process` or without a folder.
@@ -63,30 +62,14 @@ class FindingGroups {
   absl::StatusOr<Groups> Finish(const std::vector<Finding>& findings,
                                 const std::atomic<bool>& stop);
 
- protected:
+ private:
   using Members = std::map<std::uint64_t, std::string>;  // by run: the id of its group
-
-  // A corpus splits groups further (known/groups_by_site.h). This puts findings with one signature
-  // into `members`. REQUIRES: the first is reported.
-  virtual absl::Status AssignToGroups(const std::vector<const Finding*>& alike,
-                                      const std::atomic<bool>& stop, Members& members,
-                                      Groups& finished);
-  virtual std::string SignatureOfGroup(const FindingReport& report) const {
-    return report.signature;
-  }
 
   absl::StatusOr<FindingReport> Report(const Finding& finding, const std::atomic<bool>& stop);
   // Puts the report into the folder, and into its group.
   void Keep(FindingReport report);
   // Both, unless the finding is reported already. Notes in `finished` if it does not repeat.
   absl::Status ReportFirst(const Finding& finding, const std::atomic<bool>& stop, Groups& finished);
-
-  const Setup& setup() const { return setup_; }
-  const Executor& executor() const { return executor_; }
-  const Members& reported() const { return reported_; }
-  const std::map<std::string, Group>& groups() const { return groups_; }
-
- private:
   FindingReportOptions OptionsFor(const Finding& finding) const;
   bool IsReporting();
   bool IsOfAnotherBuild(const Finding& finding) const;

@@ -1,12 +1,13 @@
 // `stampede corpus`: lists, prunes or minimizes the saved findings of earlier hunts.
 #include <iostream>
+#include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/core/json.h"
 #include "stampede/hunt/folder/corpus.h"
-#include "stampede/hunt/known/same_site.h"
 
 namespace stampede {
 namespace {
@@ -15,66 +16,57 @@ struct CorpusOptions {
   std::string action;
   std::string corpus;
   std::string protocol;
-  ShrinkLimits shrink = {.runs = 20'000, .rules = internal::NewSameSiteRules};
+  ShrinkLimits shrink = {.runs = 20'000};
   ChildOptions children;
   std::string format = "human";
 };
 
-// Runs the entries and prints which still fail. `prune` also removes the entries that pass.
-int Judge(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
-          const ProtocolRegistry& protocols) {
-  const bool prune = options.action == "prune";
-  int exit_code = kNothingFound;
-  for (const CorpusEntry& entry : entries) {
-    if (ListenForInterrupts()) return FirstOf(exit_code, kWasInterrupted);
-    const auto protocol = protocols.Find(entry.protocol);
-    CorpusVerdict verdict;
-    verdict.entry = entry;
-    if (protocol.ok()) {
-      verdict = RunEntry(options.corpus, entry, **protocol, options.children.limits(),
-                         /*searches=*/true, internal::AddCurrentSignatures);
-    } else {
-      verdict.error = std::string(protocol.status().message());
-    }
-    const bool dropped =
-        prune && verdict.is_conclusive() && !verdict.fails && verdict.violation.empty();
-    if (dropped) {
-      const auto status = RemoveFromCorpus(options.corpus, entry);
-      if (!status.ok()) return RefuseInput(status);
-    }
-    if (options.format == "json") {
-      Json json = ToJson(verdict);
-      json["dropped"] = dropped;
-      std::cout << JsonLine(Json{{"entry", json}}) << "\n";
-    } else {
-      std::cout << ShowVerdict(verdict) << (dropped ? "; dropped" : "") << "\n";
-    }
-    if (!verdict.error.empty()) exit_code = FirstOf(exit_code, kBadInput);
-    if (!verdict.stale.empty() && !verdict.fails) exit_code = FirstOf(exit_code, kUndecided);
-    if ((verdict.fails || !verdict.violation.empty()) && !prune)
-      exit_code = FirstOf(exit_code, kViolationFound);
-  }
-  return exit_code;
+// Only the entry's own failure may be shrunk, and only from a scenario that has all its steps.
+bool CanMinimize(const CorpusVerdict& verdict) {
+  return verdict.fails && !verdict.is_of_trace && verdict.failing_run.empty() &&
+         verdict.stale.empty();
 }
 
-int Minimize(const std::vector<CorpusEntry>& entries, const CorpusOptions& options,
-             const ProtocolRegistry& protocols) {
-  int exit_code = kNothingFound;
-  for (const CorpusEntry& entry : entries) {
-    if (ListenForInterrupts()) return FirstOf(exit_code, kWasInterrupted);
-    const auto protocol = protocols.Find(entry.protocol);
-    const auto smaller = protocol.ok() ? MinimizeEntry(options.corpus, entry, **protocol,
-                                                       options.shrink, options.children.limits())
-                                       : protocol.status();
-    if (!smaller.ok()) {
-      exit_code = FirstOf(exit_code, RefuseInput(smaller.status(), entry.id));
-      continue;
-    }
-    std::cout << entry.id << "  " << entry.invariant << ": " << entry.actions << " actions -> "
-              << smaller->actions << (smaller->id == entry.id ? "" : ", now " + smaller->id)
-              << "\n";
+// Runs the entry, applies the action to it, and prints the result.
+internal::Evidence Serve(const CorpusEntry& entry, const CorpusOptions& options,
+                         const ProtocolRegistry& protocols) {
+  const auto protocol = protocols.Find(entry.protocol);
+  const ChildLimits limits = options.children.limits();
+  CorpusVerdict verdict;
+  if (protocol.ok()) {
+    verdict = RunEntry(options.corpus, entry, **protocol, limits, ListenForInterrupts());
+  } else {
+    verdict.entry = entry;
+    verdict.error = std::string(protocol.status().message());
   }
-  return exit_code;
+  std::string text = ShowVerdict(verdict);
+  absl::Status status;
+  bool dropped = false;
+  if (options.action == "prune" && verdict.is_fixed()) {
+    status = RemoveFromCorpus(options.corpus, entry);
+    dropped = status.ok();
+  } else if (options.action == "minimize" && CanMinimize(verdict)) {
+    ShrinkLimits shrink = options.shrink;
+    shrink.stop = &ListenForInterrupts();
+    const auto actions = MinimizeEntry(options.corpus, verdict.entry, **protocol, shrink, limits);
+    status = actions.status();
+    verdict.entry.actions = actions.value_or(entry.actions);
+    text += absl::StrCat("; ", entry.actions, " actions -> ", verdict.entry.actions);
+  }
+  if (options.format == "json") {
+    Json json = ToJson(verdict);
+    json["dropped"] = dropped;
+    std::cout << JsonLine(Json{{"entry", json}}) << "\n";
+  } else {
+    std::cout << text << (dropped ? "; dropped" : "") << "\n";
+  }
+  std::cout << std::flush;
+  internal::Evidence evidence = verdict.evidence();
+  if (!status.ok()) {
+    LogError(entry.id + ": " + std::string(status.message()));
+    ++evidence.refused;
+  }
+  return evidence;
 }
 
 int ServeCorpus(const CorpusOptions& options, const ProtocolRegistry& protocols) {
@@ -83,8 +75,14 @@ int ServeCorpus(const CorpusOptions& options, const ProtocolRegistry& protocols)
   if (entries->empty()) {
     return RefuseInput(absl::NotFoundError("the corpus has no entries"), options.corpus);
   }
-  return options.action == "minimize" ? Minimize(*entries, options, protocols)
-                                      : Judge(*entries, options, protocols);
+  internal::Evidence evidence;
+  // Pruning and minimizing are meant for a corpus with open bugs.
+  if (options.action != "list") evidence.wish = internal::Evidence::Wish::kEither;
+  for (const CorpusEntry& entry : *entries) {
+    if (!ListenForInterrupts()) evidence.Add(Serve(entry, options, protocols));
+  }
+  evidence.interrupted = ListenForInterrupts();
+  return internal::Decide(std::move(evidence)).code;
 }
 
 }  // namespace
@@ -93,8 +91,8 @@ CommandWork CorpusCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<CorpusOptions>();
   command
       .Add("action", options->action,
-           "list: run all entries and show which still fail. prune: remove those that no longer "
-           "fail. minimize: shrink them further, and merge entries that become identical")
+           "list: run all entries and show which still fail. prune: remove those that pass. "
+           "minimize: shrink those that still fail further")
       .Required()
       .OneOf({"list", "prune", "minimize"});
   command.Add("corpus", options->corpus, "The directory given to `hunt --corpus`").Required();

@@ -25,7 +25,6 @@ FindingReporter::FindingReporter(const Program& program, const ChosenRuns& chose
   if (!shrink.has_value()) return;
   ShrinkLimits& limits = options_.shrink.emplace(ShrinkLimitsOf(shrink->time, progress_));
   limits.runs = shrink->runs;
-  limits.rules = shrink->rules;
   limits.is_old = shrink->is_old;
   limits.choices = chosen.choices;
 }
@@ -37,10 +36,10 @@ std::string FindingReporter::CommandFor(const std::string& command, const std::s
 void FindingReporter::AddCommands(FindingReport& report) const {
   const std::string seed = std::to_string(report.outcome.seed);
   if (const auto& limits = options_.shrink; !report.scenario.empty() && !report.shortest) {
-    // A file does not say which faults the user has ruled out. But a baseline or a corpus has kept
+    // A file does not say which faults the user has ruled out. But a baseline has kept
     // shrinking away from other bugs, to which the seed alone could lead.
     const std::string more = " --for 10m -o shorter.json";
-    if (!limits.has_value() || (!limits->is_old && limits->rules == nullptr)) {
+    if (!limits.has_value() || !limits->is_old) {
       report.shrink_command = CommandFor("shrink", seed + more);
     } else if (!report.scenario_file.empty()) {
       report.shrink_command = program_.Typed("shrink " + ShellWord(report.scenario_file) +
@@ -53,9 +52,8 @@ void FindingReporter::AddCommands(FindingReport& report) const {
     const std::string file = ShellWord(report.scenario_file) + children_.Arguments();
     report.shrunk_command = program_.Typed("replay " + file);
     report.save_command = program_.Typed("save " + file);
-  } else if (const auto& limits = options_.shrink; limits.has_value() && !report.provisional &&
-                                                   !limits->time && limits->rules == nullptr &&
-                                                   !limits->is_old) {
+  } else if (const auto& limits = options_.shrink;
+             limits.has_value() && !report.provisional && !limits->time && !limits->is_old) {
     const std::string runs =
         limits->runs == ShrinkLimits().runs ? "" : absl::StrCat(" --shrink-runs ", limits->runs);
     report.shrunk_command = CommandFor("replay", seed + " --shrunk" + runs);

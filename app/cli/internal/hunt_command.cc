@@ -107,7 +107,9 @@ int DryRun(const HuntArguments& options) {
                                  {"core_seconds", measured->core_time.count()}}}})
               << "\n";
   }
-  return measured->interrupted ? kWasInterrupted : kNothingFound;
+  // It only measures, so its findings do not count.
+  return internal::Decide({.checked = measured->totals.runs, .interrupted = measured->interrupted})
+      .code;
 }
 
 void NoteWhatHasNoEffect(Subcommand& command, const HuntArguments& options) {
@@ -214,8 +216,8 @@ void AddLongHunts(Subcommand& command, HuntArguments& options) {
            "A directory of earlier findings. The hunt runs them first and adds new ones")
       .IsFolder();
   command.AddFlag("--allow-known", options.allow_known,
-                  "Show findings that seem to be in the corpus, but do not count them. This is a "
-                  "guess: prefer --baseline");
+                  "Do not count corpus entries that still fail. Random runs that fail always "
+                  "count: to excuse old failures there, use --baseline");
   command.AddFlag("--dry-run", options.dry_run,
                   "Hunt for two seconds and estimate what --core-hours would cover");
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");

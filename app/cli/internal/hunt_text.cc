@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/internal/node_language.h"
@@ -209,7 +210,7 @@ std::string ShowOutcome(const HuntSummary& summary, const internal::Verdict& ver
   if (failing == 0 && !summary.damaged.empty()) return "";  // those files may have held findings
   if (totals.runs == 0 && failing == 0) {
     // The corpus alone can decide a hunt.
-    if (!verdict.passed() && verdict.code != internal::kViolationFound)
+    if (!verdict.passed() && summary.violations() == 0 && !summary.conditions().expects_finding)
       return "No run finished, so the hunt is undecided.\n";
     return summary.state.unfinished.empty() && !summary.was_interrupted()
                ? "No new runs were tried.\n"
@@ -223,8 +224,7 @@ std::string ShowOutcome(const HuntSummary& summary, const internal::Verdict& ver
               std::to_string(extra.outcome.seed) + "), which violates " +
               extra.outcome.violation->invariant + ".";
     }
-    const bool are_known = summary.conditions().corpus.allowed_runs.size() == failing;
-    return text + (are_known ? "\nAll findings are known to the corpus.\n" : "\n");
+    return text + "\n";
   }
   if (!summary.findings.empty()) return "";
   std::vector<std::string> buts;
@@ -346,7 +346,6 @@ std::string ShowGroups(const HuntSummary& summary, const std::string& out, const
             OneLine(group.invariant) + std::string(style.plain) + "\n  " + OneLine(group.summary) +
             "\n  Group " + OneLine(group.id) + ": " + Counted(each.count, "run", "runs") +
             ", shown by run " + std::to_string(group.run) + "\n";
-    if (each.is_allowed) text += "  Known to the corpus, and allowed by --allow-known\n";
     if (each.folder.empty()) {
       text += "  Its report has not been written yet\n";
     } else {
@@ -359,10 +358,31 @@ std::string ShowGroups(const HuntSummary& summary, const std::string& out, const
   return text;
 }
 
+// The arguments of a hunt of these runs with the conditions of the stored hunt. A directory must
+// not choose a program or a path, so those are placeholders.
+std::string ArgumentsToFill(const HuntSummary& summary, const RunRange& runs) {
+  const HuntDescription& hunt = summary.hunt;
+  const HuntConditions& conditions = summary.conditions();
+  const std::string protocol = ShellWord(hunt.protocol);
+  std::string text =
+      "hunt " + protocol + " --seed " + std::to_string(hunt.hunt_seed) +
+      std::string(absl::StripPrefix(summary.replay_options, " --protocol " + protocol)) +
+      internal::AsArguments(hunt.limits);
+  if (hunt.build.find(kBaselineInBuild) != std::string::npos) text += " --baseline PROGRAM";
+  if (conditions.corpus.entries_run > 0) text += " --corpus CORPUS";
+  if (conditions.corpus.allows_known()) text += " --allow-known";
+  if (conditions.expects_finding) text += " --expect-finding";
+  if (conditions.allow_undecided != HuntConditions().allow_undecided)
+    text += " --allow-undecided " + ShellWord(conditions.allow_undecided);
+  if (hunt.repeat_every != HuntPlan::kRepeatEvery)
+    text += " --repeat-every " + std::to_string(hunt.repeat_every);
+  if (runs.size() > HuntPlan().most_findings) text += " --most-findings 0";  // as in a shard
+  return text + " --runs " + ShowRange(runs) + " --keep-going --out DIR";
+}
+
 // What is missing from the directories, or in them twice.
 std::string ShowDirectories(const HuntSummary& summary, const Program& program,
                             const Style& style) {
-  const HuntDescription& hunt = summary.hunt;
   const auto warning = [&](const std::string& what) { return Colored(style.yellow, what, style); };
   std::string text;
   for (const std::string& unread : summary.unread) text += "Not read: " + OneLine(unread) + "\n";
@@ -379,11 +399,7 @@ std::string ShowDirectories(const HuntSummary& summary, const Program& program,
   if (!summary.not_covered.empty()) {
     text += warning(WithCommas(summary.not_covered.size()) + " runs are not covered:") + " " +
             ShowRanges(summary.not_covered) + "\n  Run them, each range in its own directory: " +
-            program.Typed(
-                "hunt " + ShellWord(hunt.protocol) + " --seed " + std::to_string(hunt.hunt_seed) +
-                QuotedOptions(hunt) + internal::AsArguments(hunt.limits) + " --runs " +
-                ShowRange(summary.not_covered.ranges().front()) + " --keep-going --out DIR") +
-            "\n";
+            program.Typed(ArgumentsToFill(summary, summary.not_covered.ranges().front())) + "\n";
   }
   if (!summary.damaged.empty())
     text += warning("Some files are missing, so there may be more findings.") + "\n";
@@ -471,6 +487,12 @@ std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<dou
   return text;
 }
 
+bool IsOfMissingRuns(const internal::Caveat& caveat) {
+  using enum internal::CaveatKind;
+  return caveat.kind == kInterrupted || caveat.kind == kUnfinishedShard ||
+         caveat.kind == kNotCovered;
+}
+
 std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& style) {
   constexpr std::size_t kMostUnfinished = 3;
   std::string text;
@@ -479,7 +501,7 @@ std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& 
     // The verdict's own lines and the log say these.
     using internal::CaveatKind;
     if (caveat.kind == CaveatKind::kRequired || caveat.kind == CaveatKind::kNothingChecked ||
-        caveat.code == internal::kWasInterrupted || IsRemark(caveat))
+        IsOfMissingRuns(caveat) || IsRemark(caveat))
       continue;
     const bool is_unfinished =
         caveat.kind == CaveatKind::kUnfinishedRun || caveat.kind == CaveatKind::kKilledRun;
@@ -557,11 +579,8 @@ void PrintSummary(const HuntSummary& summary, const internal::Verdict& verdict,
     std::cout << ShowSummary(summary, verdict, output);
   }
   std::cout << std::flush;
-  // A hunt that stops at its first finding has had no chance to reach everything.
-  if (output.has_stopped_at_finding && verdict.code != kNeverReached) return;
-  for (const internal::Caveat& caveat : verdict.caveats) {
-    if (caveat.code == kNeverReached) LogError(caveat.text);
-  }
+  for (const std::string& text : internal::UnmetDemands(verdict, output.has_stopped_at_finding))
+    LogError(text);
 }
 
 }  // namespace stampede

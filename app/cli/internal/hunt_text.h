@@ -18,6 +18,9 @@
 
 namespace stampede {
 
+// In the build of a hunt with a baseline, this precedes the id of that baseline.
+inline constexpr const char* kBaselineInBuild = "baseline-";
+
 // The first line: what is hunted, and with which hunt seed. A file to start from has its own sizes.
 std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
                       const RunChoices& choices, bool starts_from_file = false);
@@ -25,6 +28,9 @@ std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
 // One line: runs, speed, virtual time, the protocol's highlights, findings.
 std::string ShowProgress(const HuntProgress& progress, std::chrono::duration<double> elapsed,
                          const ProtocolDriver& protocol);
+
+// Whether the caveat says that a signal or an unfinished shard has left runs out.
+bool IsOfMissingRuns(const internal::Caveat& caveat);
 
 // The warnings before the results.
 std::string ShowCaveats(std::span<const internal::Caveat> caveats, const Style& style);

@@ -26,9 +26,7 @@ void AddScenarioOf(const ShrinkReport& shrunk, const ProtocolDriver& protocol,
   const scenario::Scenario& shown = shrunk.test ? *shrunk.test : shrunk.shrunk.scenario;
   report.mismatch = ReplayMismatch(report.outcome, shrunk.before);
   report.scenario = ShrunkFile(shrunk, protocol, command);
-  // A finding that is known by its place has its violation's signature, however far it was shrunk.
-  report.provisional = shrunk.signature.empty() || shrunk.interrupted ||
-                       (shrunk.cut_short && !IsKnownByPlace(*report.outcome.violation));
+  report.provisional = shrunk.cut_short || shrunk.interrupted;
   report.actions = CountActions(shown);
   report.origin_actions = shrunk.actions_before;
   report.last_events = shrunk.last_events;
@@ -58,13 +56,6 @@ report::ToldRun AddShrunk(const scenario::Scenario& scenario, const ProtocolDriv
     return {};
   }
   AddScenarioOf(*shrunk, protocol, command, report);
-  if (!report.provisional && limits.rules != nullptr) {
-    report.signature = shrunk->signature;
-    report.story_signature = shrunk->story_signature;
-    report.needs = shrunk->needs;
-    report.path = shrunk->path;
-    report.outline = shrunk->outline;
-  }
   report.assumptions =
       internal::FindAssumptions(protocol, shrunk->shrunk.scenario, report.shown_violation(),
                                 /*is_shrunk=*/true, RunExecutor(limits.children));

@@ -36,18 +36,14 @@ struct FindingReport {
   std::string not_shrunk;                   // why shrinking failed; empty if it did not
   std::string not_written;                  // which file could not be written and why, or empty
   LastEvents last_events;                   // from the shrunk scenario, if there is one
-  // The group's signature: that of the violation, unless the rules of a corpus have shrunk it.
-  std::string signature;
+  std::string signature;                    // of its group
   bool provisional = true;  // the finding was not shrunk, or shrinking was cut short
   std::string rule = {};  // the invariant's claim; empty for an assertion, whose name is its claim
   // How the scenario ends. Its steps, times and nodes are not those of `outcome`.
   std::optional<Violation> scenario_violation = {};
   bool shortest = false;                 // no single action of the scenario can be removed
   std::vector<std::string> causes = {};  // the lines of `timeline`, or a substitute for it
-  std::string node_name = {};  // of the shown violation's node, if the protocol has a layout
-  // See ShrinkReport. Only a report for a corpus has these, and only if it is not provisional.
-  std::string story_signature = {};
-  std::optional<std::vector<std::string>> needs = {};
+  std::string node_name = {};     // of the shown violation's node, if the protocol has a layout
   std::string strategy = {};      // that made the run; empty if not known
   bool is_small_plan = false;     // see ShrinkReport
   bool has_logs = false;          // they are beside `trace_file`
@@ -55,8 +51,6 @@ struct FindingReport {
   std::vector<std::pair<std::string, std::string>> page_commands = {};  // nor are these
   std::uint64_t actions = 0;             // of the scenario, see CountActions(); 0: not known
   std::vector<std::string> faults = {};  // those of `scenario_steps` that inject one
-  std::vector<std::string> path = {};    // see ShrinkReport
-  std::string outline = {};              // see ShrinkReport
   std::string shrunk_command = {};       // replays the shrunk run; like `save_command`, not stored
   std::string mismatch = {};             // see ReplayMismatch()
   report::Timeline timeline = {};        // in place of `last_events`
@@ -77,8 +71,8 @@ struct FindingReport {
   STAMPEDE_FIELDS(FindingReport, outcome, run, count, replay_command, trace_file, scenario_steps,
                   scenario, scenario_file, page_file, not_shrunk, not_written, last_events,
                   signature, provisional, rule, scenario_violation, shortest, causes, node_name,
-                  story_signature, needs, strategy, is_small_plan, has_logs, actions, faults, path,
-                  outline, mismatch, timeline, assumptions, interrupted, origin_actions)
+                  strategy, is_small_plan, has_logs, actions, faults, mismatch, timeline,
+                  assumptions, interrupted, origin_actions)
   STAMPEDE_LEFT_OUT(save_command, page_commands, shrunk_command, shrink_command)
 };
 

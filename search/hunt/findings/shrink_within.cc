@@ -100,7 +100,6 @@ class ShrinkReporter {
     report_.shrunk.finished &= !shrinker_.budget().cut_short;
     report_.shrunk.runs = shrinker_.budget().runs;
     report_.signature = SignatureOf(shrinker_.violation());
-    shrinker_.rules().Identify(report_);
     report_.cut_short = shrinker_.budget().cut_short;
     report_.seconds = shrinker_.budget().elapsed();
     return std::move(report_);

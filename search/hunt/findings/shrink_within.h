@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -21,10 +20,7 @@
 #include "stampede/replay/shrink/shrink_guard.h"
 
 namespace stampede {
-namespace internal {
-class Shrinker;
-class ShrinkRules;
-}  // namespace internal
+
 struct ShrinkReport;
 
 // With neither `time` nor `runs`, the limit is a number of events, which does not depend on the
@@ -44,8 +40,6 @@ struct ShrinkLimits {
   // The choices that led to the run; for a file, ChoicesOfFile(). Shrinking keeps what they fix.
   RunChoices choices = {};
   std::optional<Strategy> found_by = {};  // it is likely to find the failure again
-  // Null: any run with the same invariant and kind is the same failure.
-  std::unique_ptr<internal::ShrinkRules> (*rules)(internal::Shrinker&) = nullptr;
   // Optional. Whether a baseline fails alike in this variant, which then shows an old bug.
   std::function<bool(const scenario::Scenario&, const Violation&)> is_old = {};
   const internal::ShrinkPlan* plan = nullptr;  // null: that of the protocol's adapter
@@ -60,24 +54,16 @@ struct ShrinkReport {
   std::size_t actions_before = 0;  // see CountActions
   std::chrono::duration<double> seconds{};
   bool cut_short = false;  // by `time` or `stop`, so the result may not be reproducible
-  // SignatureOf() the violation. The rules of a corpus (hunt/known/same_site.h) replace it, and
-  // only they set `story_signature`, `needs`, `outline` and `path`.
-  std::string signature;
+  std::string signature;   // SignatureOf() the violation
   // The violation and the last events of the shrunk scenario's run. Both are empty if that run
   // ended otherwise when it was made again.
   Violation violation;
   LastEvents last_events;           // only if the run ends its process
   std::vector<std::string> causes;  // the lines of `timeline`
   std::uint64_t steps = 0;
-  std::string story_signature;  // see SiteOf(); empty if the run ends its process
-  // The faults that the violation needs, see NeededCauses(). Unset if the violation is known by its
-  // place, or if the scenario is still so long that taking any fault away upsets it.
-  std::optional<std::vector<std::string>> needs;
   std::map<std::string, std::string> logs;  // see report::ToldRun
   bool is_small_plan = false;               // it is a new run, with some of the faults
   std::optional<scenario::Scenario> test;   // the shrunk scenario as a regression test
-  std::string outline;                      // that of its FailureSite, with `needs`
-  std::vector<std::string> path;            // that of its FailureSite
   RunOutcome before;                        // of the scenario as it was given
   report::Timeline timeline;
   bool interrupted = false;  // by `stop`; implies `cut_short`

@@ -69,7 +69,6 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   }
   if (!is_of_other_run_) HandOver(scenario, original_run_);
   best_ = best_timed_ = Measure({original_});
-  if (limits_.rules != nullptr) rules_ = limits_.rules(*this);
   return absl::OkStatus();
 }
 
@@ -129,19 +128,16 @@ bool Shrinker::waits() const {
 // --- Judging -------------------------------------------------------------------------------------
 
 bool Shrinker::IsAlike(const RunOutcome& run) const {
-  return run.violation.has_value() &&
-         rules_->IdentityOf(*run.violation) == rules_->IdentityOf(violation());
+  return run.violation.has_value() && SignatureOf(*run.violation) == SignatureOf(violation());
 }
 
 ScenarioResult Shrinker::Judge(const Scenario& variant) {
   if (!guard_->Admits(variant)) return {};
   ScenarioResult result = RunVariant(variant, max_steps_);
-  const std::optional<Violation>& its = result.run.violation;
   // With a short liveness bound, a storm shows as another violation.
-  if (!its.has_value() || SignatureOf(*its) != SignatureOf(violation())) return result;
-  if (!IsAlike(result.run) || !guard_->KeepsPromise(variant) || !rules_->Admits(variant, *its))
-    return {};
-  if (limits_.is_old && limits_.is_old(variant, *its)) return {};
+  if (!IsAlike(result.run)) return result;
+  if (!guard_->KeepsPromise(variant)) return {};
+  if (limits_.is_old && limits_.is_old(variant, *result.run.violation)) return {};
   if (result.stuck.empty()) NoteFailing(variant, result.run);
   return result;
 }
@@ -245,7 +241,7 @@ void Shrinker::OfferForm(Shrunk candidate) {
 }
 
 bool Shrinker::OfferOther(Shrunk other) {
-  if (!Fails(other.scenario) || !rules_->AdmitsOtherRun(other.scenario)) return false;
+  if (!Fails(other.scenario)) return false;
   Measured measured = Measure(std::move(other));
   if (measured.cost.lines == best_.cost.lines) ++confirmations_;
   return Keep(std::move(measured));
@@ -417,7 +413,6 @@ std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_t
   const std::optional<Scenario> quick = Impatient(from);
   if (violation().invariant == kStormName && !quick.has_value()) return std::nullopt;  // endless
   ScheduleOptions options;
-  options.identity = [this](const Violation& its) { return rules_->IdentityOf(its); };
   options.stop = [this] {
     ++budget_.runs;
     if (budget_.IsOver()) return true;

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -60,21 +59,6 @@ void TryEveryRemoval(Shrinker& shrinker);
 std::optional<scenario::Scenario> Retimed(Shrinker& shrinker, const scenario::Scenario& from,
                                           std::uint64_t salts);
 
-// Which runs are the same failure: here, all with the same invariant and kind. ShrinkLimits::rules
-// may supply stricter ones.
-class ShrinkRules {
- public:
-  virtual ~ShrinkRules() = default;
-  virtual std::string IdentityOf(const Violation& violation) const {
-    return SignatureOf(violation);
-  }
-  // REQUIRES for both: the scenario fails with the identity of the original.
-  virtual bool Admits(const scenario::Scenario& /*variant*/, const Violation&) { return true; }
-  virtual bool AdmitsOtherRun(const scenario::Scenario& /*reduced*/) { return true; }
-  // Fills in what the rules know about the result.
-  virtual void Identify(ShrinkReport&) {}
-};
-
 // A storm is reported after some 300,000 steps, and at least 100 times those before healing. A run
 // like it that is still going after this fraction of them will most likely become one.
 inline std::uint64_t StepsOfLikelyStorm(std::uint64_t steps_of_storm) {
@@ -108,8 +92,7 @@ class Shrinker {
   // the result if it is the same failure. Returns whether the best has fewer lines now.
   bool ShrinkAnother(Scenario other, std::span<const ShrinkPass> passes);
 
-  // The judge. Its result is empty if the variant cannot run, or if the guard or the rules refuse
-  // it.
+  // The judge. Its result is empty if the variant cannot run, or if the guard refuses it.
   ScenarioResult Judge(const Scenario& variant);
   bool Fails(const Scenario& variant) { return IsAlike(Judge(variant).run); }
   bool FailsUnguarded(const Scenario& variant) {
@@ -168,7 +151,6 @@ class Shrinker {
   // The liveness bound under which candidates are judged at first.
   Duration ShortBound(Duration whole) const;
   const ShrinkGuard& guard() const { return *guard_; }
-  ShrinkRules& rules() { return *rules_; }
   const ShrinkLimits& limits() const { return limits_; }
   const ProtocolDriver& protocol() const { return protocol_; }
   ShrinkBudget& budget() { return budget_; }
@@ -205,7 +187,6 @@ class Shrinker {
 
   Scenario original_;
   RunOutcome original_run_;
-  std::unique_ptr<ShrinkRules> rules_ = std::make_unique<ShrinkRules>();
   std::optional<ShrinkGuard> guard_;
   std::uint64_t max_steps_ = 0;
   Measured best_;

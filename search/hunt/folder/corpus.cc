@@ -6,18 +6,18 @@
 #include <unistd.h>
 #include <utility>
 
+#include "stampede/core/run_position.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/hunt_records.h"
-#include "stampede/hunt/folder/hunt_state.h"
+#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/hunt/process/limits.h"
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/stored_check.h"
-#include "stampede/replay/run_source.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/shrink.h"
 
 namespace stampede {
@@ -29,12 +29,24 @@ constexpr const char* kEntryFile = "entry.json";
 const std::string kScenarioFile = std::string(kStoryName) + ".json";
 const std::string kTraceFile = std::string(kStoryName) + ".trace.jsonl.zst";
 
+std::string FolderOf(const std::string& corpus, const CorpusEntry& entry) {
+  return corpus + "/" + entry.protocol + "/" + entry.id;
+}
+
+absl::Status WriteEntry(const std::string& folder, const CorpusEntry& entry) {
+  return WriteFile(folder + "/" + kEntryFile, JsonText(ToJson(entry)));
+}
+
 absl::StatusOr<CorpusEntry> ReadEntry(const std::string& folder) {
-  auto entry = internal::ReadValueFile<CorpusEntry>(folder + "/" + kEntryFile);
-  if (!entry.ok()) return entry;
+  const std::string file = folder + "/" + kEntryFile;
+  auto json = internal::ReadJsonFile(file);
+  if (!json.ok()) return json.status();
+  internal::UpgradeEntry(*json);
+  CorpusEntry entry;
+  if (auto status = FromJson(*json, entry); !status.ok()) return internal::InFile(file, status);
   // The path determines the id and the protocol, whatever the file says.
-  entry->id = fs::path(folder).filename().string();
-  entry->protocol = fs::path(folder).parent_path().filename().string();
+  entry.id = fs::path(folder).filename().string();
+  entry.protocol = fs::path(folder).parent_path().filename().string();
   return entry;
 }
 
@@ -62,7 +74,74 @@ absl::StatusOr<scenario::Scenario> ReadScenario(const std::string& folder,
   return scenario;
 }
 
-absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
+std::string StaleFile(const std::string& file, const std::string& why) {
+  return why.empty() ? "" : "its " + file + " is stale. " + why;
+}
+
+void NoteViolation(const Violation& violation, CorpusVerdict& verdict) {
+  // The claim of an assertion may hold data, which shrinking changes.
+  verdict.fails =
+      internal::WithoutData(violation.invariant) == internal::WithoutData(verdict.entry.invariant);
+  verdict.violation = verdict.fails ? "" : violation.invariant;
+  verdict.signature = SignatureOf(violation);
+}
+
+void NoteUndecided(const std::string& why, CorpusVerdict& verdict) {
+  verdict.undecided += (verdict.undecided.empty() ? "" : " ") + why;
+}
+
+void NoteRun(const RunOutcome& run, CorpusVerdict& verdict) {
+  if (run.violation.has_value()) return NoteViolation(*run.violation, verdict);
+  for (const internal::Caveat& caveat : internal::Decide(internal::EvidenceOf(run)).caveats) {
+    if (caveat.code != internal::kNothingFound) NoteUndecided(caveat.text, verdict);
+  }
+}
+
+// Whether a baseline has the failure of this run of the scenario's search too.
+bool IsOldInSearch(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                   const std::string& run, const internal::IsOldFailure& is_old) {
+  const auto choice = internal::ParseSearchChoice(run);
+  if (!is_old || !choice.ok()) return false;
+  const auto other = internal::RunOfSearch(protocol, scenario, *choice);
+  const auto result = other.ok() ? protocol.RunScenario(*other, false, {}) : other.status();
+  return result.ok() && result->run.violation.has_value() &&
+         is_old(protocol, *other, *result->run.violation);
+}
+
+// There is no short hunt, which could find another bug.
+absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const ProtocolDriver& protocol,
+                                              const scenario::Scenario& scenario,
+                                              const internal::IsOldFailure& is_old) {
+  const auto first = internal::RunAttempt(protocol, scenario);
+  if (!first.ok()) return first.status();
+  const internal::Rechecked rechecked =
+      internal::Recheck(protocol, scenario, *first, internal::SearchChoice::Depth::kNear);
+  const auto result = rechecked.failing.has_value()
+                          ? protocol.RunScenario(*rechecked.failing, false, {})
+                          : first->result;
+  if (!result.ok()) return result.status();
+  NoteRun(result->run, verdict);
+  verdict.idle = result->idle.size() + result->not_reached.size();
+  verdict.stale = StaleFile(kScenarioFile, rechecked.stale);
+  verdict.doubt = rechecked.doubt.empty() ? scenario.remark.value : rechecked.doubt;
+  if (const auto& violation = result->run.violation) {
+    verdict.failing_run = rechecked.failing_run;
+    verdict.is_old = is_old && is_old(protocol, rechecked.failing.value_or(scenario), *violation);
+    return verdict;
+  }
+  if (rechecked.failing.has_value()) NoteUndecided("A failing run did not repeat.", verdict);
+  if (!result->stuck.empty()) NoteUndecided("A step failed: " + result->stuck + ".", verdict);
+  for (const internal::Caveat& caveat : internal::CaveatsOfUndeclared(rechecked.undeclared))
+    NoteUndecided(caveat.text, verdict);
+  for (const auto& [violation, run] : rechecked.others) {
+    if (!IsOldInSearch(protocol, scenario, run, is_old))
+      NoteUndecided("With --search " + run + ", its scenario violates " + violation + ".", verdict);
+  }
+  return verdict;
+}
+
+absl::StatusOr<CorpusVerdict> ReplayTolerantly(CorpusVerdict verdict,
+                                               const ProtocolDriver& protocol,
                                                const std::string& trace,
                                                const internal::IsOldFailure& is_old) {
   ReplayChoices choices;
@@ -72,68 +151,133 @@ absl::StatusOr<CorpusVerdict> ReplayTolerantly(const ProtocolDriver& protocol,
   if (is_old) outputs.scenario = &scenario;
   const auto replayed = protocol.Replay(trace, choices, outputs);
   if (!replayed.ok()) return replayed.status();
-  CorpusVerdict verdict;
-  if (replayed->outcome.violation.has_value()) {
-    verdict.violation = replayed->outcome.violation->invariant;
-    verdict.is_old = is_old && is_old(protocol, scenario, *replayed->outcome.violation);
-  }
+  if (const auto& violation = replayed->outcome.violation)
+    verdict.is_old = is_old && is_old(protocol, scenario, *violation);
+  if (replayed->outcome.violation.has_value() || verdict.undecided.empty())
+    NoteRun(replayed->outcome, verdict);
   verdict.skipped = replayed->skipped;
   verdict.decisions = replayed->decisions;
   return verdict;
 }
 
-// Sets `violation` for any invariant. There is no short hunt, which could find another bug.
-absl::StatusOr<CorpusVerdict> RecheckInChild(const CorpusEntry& entry,
-                                             const ProtocolDriver& protocol,
-                                             const scenario::Scenario& scenario,
-                                             const ChildLimits& limits, bool searches,
-                                             EntryUpdate update,
-                                             const internal::IsOldFailure& is_old) {
-  using Depth = internal::SearchChoice::Depth;
-  CorpusVerdict verdict;
-  verdict.entry = entry;
-  const auto recheck = [&]() -> absl::StatusOr<CorpusVerdict> {
-    const auto first = internal::RunAttempt(protocol, scenario);
-    if (!first.ok()) return first.status();
-    const internal::Rechecked rechecked =
-        internal::Recheck(protocol, scenario, *first, searches ? Depth::kNear : Depth::kNone);
-    const auto result = rechecked.failing.has_value()
-                            ? protocol.RunScenario(*rechecked.failing, false, {})
-                            : first->result;
-    if (!result.ok()) return result.status();
-    if (const auto& violation = result->run.violation) {
-      verdict.violation = violation->invariant;
-      verdict.failing_run = rechecked.failing_run;
-      verdict.is_old = is_old && is_old(protocol, rechecked.failing.value_or(scenario), *violation);
-      if (update != nullptr)
-        update(protocol, rechecked.failing.value_or(scenario), *violation, verdict.entry);
-    }
-    verdict.idle = result->idle.size() + result->not_reached.size();
-    verdict.stale = rechecked.stale;
-    for (const internal::RunNotes& notes : {result->run.notes, rechecked.undeclared}) {
-      const auto caveats = internal::CaveatsOfUndeclared(notes);
-      if (verdict.violation.empty() && !caveats.empty()) verdict.stale = caveats[0].text;
-    }
-    verdict.doubt = rechecked.doubt.empty() ? scenario.remark.value : rechecked.doubt;
-    return verdict;
-  };
-  const auto called =
-      RunExecutor(internal::LimitsToJudge(internal::CheckOf(scenario), limits)).Call([&] {
-        return internal::ResultText(recheck());
-      });
+// The verdict that a child has returned. If a step has ended it, `before` with that violation.
+absl::StatusOr<CorpusVerdict> VerdictOfChild(const absl::StatusOr<CallResult>& called,
+                                             CorpusVerdict before) {
   if (!called.ok()) return called.status();
+  if (called->stopped) return absl::CancelledError("interrupted");
   if (!called->death.has_value()) return internal::ReadResult<CorpusVerdict>(called->value);
   if (called->death->from_outside)
     return absl::ResourceExhaustedError("its process was " + called->death->how);
-  verdict.violation = called->death->AsViolation().invariant;
+  NoteViolation(called->death->AsViolation(), before);
+  return before;
+}
+
+CorpusVerdict JudgeScenario(const std::string& folder, const CorpusEntry& entry,
+                            const ProtocolDriver& protocol, const CallOptions& call,
+                            const internal::IsOldFailure& is_old) {
+  CorpusVerdict verdict;
+  verdict.entry = entry;
+  const auto scenario = ReadScenario(folder, protocol);
+  absl::StatusOr<CorpusVerdict> result = absl::UnknownError("");
+  if (scenario.ok()) {
+    // After an invariant was renamed, the user repairs only the scenario.
+    if (const auto& finding = scenario->finding; finding.has_value() && !finding->is_assertion &&
+                                                 entry.signature.starts_with(entry.invariant) &&
+                                                 finding->violation == scenario->expect.violation) {
+      verdict.entry.invariant = finding->violation;
+      verdict.entry.signature.replace(0, entry.invariant.size(), finding->violation);
+    }
+    const auto recheck = [&] {
+      return internal::ResultText(RecheckScenario(verdict, protocol, *scenario, is_old));
+    };
+    const RunExecutor executor(internal::LimitsToJudge(internal::CheckOf(*scenario), call.limits));
+    result = VerdictOfChild(executor.Call(recheck, call), verdict);
+  }
+  verdict.error = std::string((scenario.ok() ? result.status() : scenario.status()).message());
+  return result.value_or(verdict);
+}
+
+// Adds what the trace shows to the verdict on a scenario that has no violation.
+CorpusVerdict JudgeTrace(const std::string& file, CorpusVerdict verdict,
+                         const ProtocolDriver& protocol, CallOptions call,
+                         const internal::IsOldFailure& is_old) {
+  const auto trace = ReadFile(file);
+  const auto replay = [&] {
+    return internal::ResultText(ReplayTolerantly(verdict, protocol, *trace, is_old));
+  };
+  if (trace.ok()) call.limits = internal::LimitsToJudge(internal::CheckOfFile(*trace), call.limits);
+  auto replayed = trace.ok() ? VerdictOfChild(CallInChild(replay, call), verdict) : trace.status();
+  if (replayed.ok()) {
+    replayed->is_of_trace = true;
+    if (!verdict.error.empty())
+      replayed->stale = StaleFile(kScenarioFile, std::exchange(replayed->error, ""));
+    return *std::move(replayed);
+  }
+  if (verdict.error.empty() && verdict.stale.empty()) {
+    verdict.stale = "its " + kTraceFile +
+                    " cannot be replayed: " + std::string(replayed.status().message()) +
+                    ". Delete that file to judge the entry by its scenario alone.";
+  }
   return verdict;
 }
 
-}  // namespace
-
-std::string FolderOf(const std::string& corpus, const CorpusEntry& entry) {
-  return corpus + "/" + entry.protocol + "/" + entry.id;
+// Gives a report that was not shrunk the scenario of its whole run.
+absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
+                              const RunExecutor& executor) {
+  const Violation& violation = *report.outcome.violation;
+  const Vocabulary vocabulary = runs.protocol().vocabulary();
+  const auto record = [&] {
+    scenario::Scenario whole;
+    RunOutputs outputs;
+    outputs.scenario = &whole;
+    runs.Record(report.outcome.seed, outputs);
+    return WriteScenario(internal::AsRegressionTest(runs.protocol(), whole, violation), vocabulary,
+                         "");
+  };
+  CallOptions call;
+  call.known_violation = violation.invariant;
+  const auto called = executor.Call(record, call);
+  if (!called.ok()) return called.status();
+  const auto whole = ParseScenario(called->value, vocabulary);
+  if (!whole.ok())
+    return absl::UnavailableError("the corpus cannot store this run: " + report.replay_command);
+  const auto replayed = executor.RunScenario(runs.protocol(), *whole, {});
+  if (const std::string mismatch =
+          ReplayMismatch(report.outcome, replayed.value_or(ScenarioResult()).run);
+      !mismatch.empty())
+    return absl::InternalError("the corpus cannot store this run: " + mismatch + " of `" +
+                               report.replay_command + "`");
+  report.scenario = called->value;
+  report.scenario_steps.resize(whole->steps.size());
+  return absl::OkStatus();
 }
+
+// The entry appears atomically. If another hunt has just added one with its id, the shorter stays.
+absl::Status Store(const std::string& corpus, const CorpusEntry& entry,
+                   const FindingReport& report) {
+  const std::string place = FolderOf(corpus, entry);
+  std::error_code error;
+  if (fs::exists(place + "/" + kEntryFile, error)) {
+    const auto other = ReadEntry(place);
+    if (!other.ok() || other->actions <= entry.actions) return other.status();
+  }
+  const std::string above = corpus + "/" + entry.protocol;
+  if (auto status = internal::RefuseLinks(above); !status.ok()) return status;
+  const std::string draft = above + "/.draft-" + entry.id + "-" + std::to_string(getpid());
+  fs::remove_all(draft, error);
+  auto status = WriteFile(draft + "/" + kScenarioFile, report.scenario);
+  if (status.ok() && !report.trace_file.empty()) {
+    const auto trace = ReadFile(report.trace_file);
+    status = trace.ok() ? WriteFile(draft + "/" + kTraceFile, *trace) : trace.status();
+  }
+  if (status.ok()) status = WriteEntry(draft, entry);
+  if (status.ok()) status = internal::PutReport(draft, place);
+  if (status.ok()) status = internal::SyncFolder(above);
+  fs::remove_all(draft, error);
+  return status;
+}
+
+}  // namespace
 
 absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
                                                     const std::string& protocol) {
@@ -154,108 +298,40 @@ absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
   return entries;
 }
 
-absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
-                                 const FindingReport& report) {
-  if (entry.id.empty()) entry.id = GroupId(report.signature);
-  entry.signature = report.signature;
-  entry.invariant = report.outcome.violation->invariant;
-  entry.summary = report.outcome.violation->summary;
-  entry.run_seed = report.outcome.seed;
-  entry.actions = report.size();
-  if (report.needs.has_value()) entry.signatures = {report.signature, report.outline};
-  entry.replay_command = report.replay_command;
-  entry.added = UtcNow();
-  // A provisional signature equals no other, so such an entry excuses nothing.
-  entry.tells_causes =
-      report.provisional || report.needs.has_value() || IsKnownByPlace(*report.outcome.violation);
-  const std::string place = FolderOf(corpus, entry);
-  std::error_code error;
-  if (fs::exists(place + "/" + kEntryFile, error)) {
-    const auto known = ReadEntry(place);
-    if (!known.ok()) return known.status();
-    if (known->actions <= entry.actions) return false;
-  }
-  const std::string above = corpus + "/" + entry.protocol;
-  if (auto status = internal::RefuseLinks(above); !status.ok()) return status;
-  const std::string draft = above + "/.draft-" + entry.id + "-" + std::to_string(getpid());
-  fs::remove_all(draft, error);
-  auto status = WriteFile(draft + "/" + kScenarioFile, report.scenario);
-  if (status.ok() && !report.trace_file.empty()) {
-    const auto trace = ReadFile(report.trace_file);
-    status = trace.ok() ? WriteFile(draft + "/" + kTraceFile, *trace) : trace.status();
-  }
-  if (status.ok()) status = WriteFile(draft + "/" + kEntryFile, JsonText(ToJson(entry)));
-  if (status.ok()) status = internal::PutReport(draft, place);
-  if (status.ok()) status = internal::SyncFolder(above);
-  fs::remove_all(draft, error);
-  if (!status.ok()) return status;
-  return true;
-}
-
-absl::Status MarkAsFixed(const std::string& corpus, CorpusEntry entry) {
-  entry.fixed = UtcNow();
-  return WriteFile(FolderOf(corpus, entry) + "/" + kEntryFile, JsonText(ToJson(entry)));
-}
-
 absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entry) {
   auto status = internal::RemoveReport(FolderOf(corpus, entry));
   return status.ok() ? internal::SyncFolder(corpus + "/" + entry.protocol) : status;
 }
 
+internal::Evidence CorpusVerdict::evidence() const {
+  internal::Evidence evidence;
+  evidence.interrupted = interrupted;
+  evidence.refused = error.empty() ? 0 : 1;
+  evidence.checked = error.empty() && !interrupted ? 1 : 0;
+  evidence.violations = has_violation() ? 1 : 0;
+  evidence.contradictions = (fails ? entry.invariant : violation) == kInternalErrorName ? 1 : 0;
+  evidence.undecided = !fails && !(stale.empty() && undecided.empty()) ? 1 : 0;
+  return evidence;
+}
+
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
-                       const ProtocolDriver& protocol, const ChildLimits& limits, bool searches,
-                       EntryUpdate update, const internal::IsOldFailure& is_old) {
-  CorpusVerdict verdict;
-  verdict.entry = entry;
+                       const ProtocolDriver& protocol, const ChildLimits& limits,
+                       const std::atomic<bool>& stop, const internal::IsOldFailure& is_old) {
   const std::string folder = FolderOf(corpus, entry);
-  const auto judge = [&](const std::string& invariant) {
-    // The claim of an assertion may hold data, which shrinking changes.
-    verdict.fails =
-        internal::WithoutData(invariant) == internal::WithoutData(verdict.entry.invariant);
-    verdict.violation = verdict.fails ? "" : invariant;
-  };
-  const auto scenario = ReadScenario(folder, protocol);
-  // After an invariant was renamed, the user repairs only the scenario.
-  if (scenario.ok() && scenario->finding.has_value() && !scenario->finding->is_assertion &&
-      entry.signature.starts_with(entry.invariant) &&
-      scenario->finding->violation == scenario->expect.violation) {
-    verdict.entry.invariant = scenario->finding->violation;
-    verdict.entry.signature.replace(0, entry.invariant.size(), verdict.entry.invariant);
-  }
-  const auto result = scenario.ok() ? RecheckInChild(verdict.entry, protocol, *scenario, limits,
-                                                     searches, update, is_old)
-                                    : scenario.status();
-  if (!result.ok()) {
-    verdict.error = std::string(result.status().message());
-  } else {
-    verdict = *result;
-    if (!result->violation.empty()) {
-      judge(result->violation);
-      return verdict;
-    }
-  }
-  std::error_code error;
-  if (!fs::exists(folder + "/" + kTraceFile, error)) return verdict;
-  const auto trace = ReadFile(folder + "/" + kTraceFile);
-  if (!trace.ok()) return verdict;
-  CallOptions options;
-  options.limits = internal::LimitsToJudge(internal::CheckOfFile(*trace), limits);
-  const auto called = CallInChild(
-      [&] { return internal::ResultText(ReplayTolerantly(protocol, *trace, is_old)); }, options);
-  if (!called.ok()) return verdict;
-  verdict.is_of_trace = true;
-  if (called->death.has_value()) {
-    judge(called->death->AsViolation().invariant);
-    return verdict;
-  }
-  const auto replayed = internal::ReadResult<CorpusVerdict>(called->value);
-  if (!replayed.ok()) return verdict;
-  if (!verdict.error.empty()) verdict.stale = std::exchange(verdict.error, "");
-  verdict.is_old = replayed->is_old;
-  verdict.skipped = replayed->skipped;
-  verdict.decisions = replayed->decisions;
-  judge(replayed->violation);
-  return verdict;
+  const std::string trace = folder + "/" + kTraceFile;
+  CallOptions call;
+  call.limits = limits;
+  call.stop = [&stop] { return stop.load(); };
+  CorpusVerdict verdict;
+  if (!stop) verdict = JudgeScenario(folder, entry, protocol, call, is_old);
+  if (std::error_code error; !stop && !verdict.has_violation() && fs::exists(trace, error))
+    verdict = JudgeTrace(trace, std::move(verdict), protocol, call, is_old);
+  if (!stop) return verdict;
+  // The signal may have reached the nodes too, so even a finished run means nothing.
+  CorpusVerdict interrupted;
+  interrupted.entry = entry;
+  interrupted.interrupted = true;
+  return interrupted;
 }
 
 std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
@@ -269,20 +345,19 @@ std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
 std::string ShowVerdict(const CorpusVerdict& verdict) {
   const CorpusEntry& entry = verdict.entry;
   std::string text = entry.id + "  " + entry.invariant + ": ";
+  if (verdict.interrupted) return text + "interrupted";
   if (!verdict.error.empty()) return text + "cannot be run: " + verdict.error;
-  const std::string stale =
-      verdict.stale.empty() ? "" : "its " + kScenarioFile + " is stale. " + verdict.stale;
   if (verdict.is_old) text += "as on the baseline, it ";
   if (verdict.fails) {
-    const bool is_back = !entry.fixed.empty() && !verdict.is_of_trace;
     return text +
-           (is_back ? "fails again, after it was seen fixed at " + entry.fixed : "still fails") +
-           (stale.empty() ? "" : ", but " + stale);
+           (verdict.is_back() ? "fails again, after it was seen fixed at " + entry.fixed
+                              : "still fails") +
+           (verdict.stale.empty() ? "" : ", but " + verdict.stale);
   }
-  if (!stale.empty())
-    return text +
-           (verdict.violation.empty() ? "" : "now violates " + verdict.violation + ", and ") +
-           stale;
+  if (!verdict.stale.empty() || !verdict.undecided.empty()) {
+    if (!verdict.violation.empty()) text += "now violates " + verdict.violation + ", and ";
+    return text + (verdict.stale.empty() ? "is undecided. " + verdict.undecided : verdict.stale);
+  }
   if (!verdict.doubt.empty() && verdict.violation.empty())
     return text + "may not be fixed. " + verdict.doubt;
   text += verdict.violation.empty() ? "no longer fails" : "now violates " + verdict.violation;
@@ -297,79 +372,114 @@ std::string ShowVerdict(const CorpusVerdict& verdict) {
   return text;
 }
 
-absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const CorpusEntry& entry,
-                                          const ProtocolDriver& protocol,
-                                          const ShrinkLimits& shrink, const ChildLimits& limits) {
+absl::StatusOr<std::uint64_t> MinimizeEntry(const std::string& corpus, CorpusEntry entry,
+                                            const ProtocolDriver& protocol,
+                                            const ShrinkLimits& shrink, const ChildLimits& limits) {
   const std::string folder = FolderOf(corpus, entry);
   const auto scenario = ReadScenario(folder, protocol);
   if (!scenario.ok()) return scenario.status();
-  // The shorter scenario would lack the steps with unknown names.
-  if (const std::string stale = internal::UnknownNamesOf(protocol, *scenario); !stale.empty())
-    return absl::InvalidArgumentError("its " + kScenarioFile + " is stale. " + stale);
-  using Shorter = std::pair<CorpusEntry, std::string>;  // the entry and the text of its scenario
+  using Shorter = std::pair<std::uint64_t, std::string>;  // its actions and its text
   const auto shorten = [&](const RunExecutor& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
     own.children = variants.children();
     own.choices = ChoicesOfFile(*scenario);
     const auto report = ShrinkWithin(own, protocol, *scenario);
-    if (absl::IsInvalidArgument(report.status()) && !IsFatal(entry.invariant)) {
-      // That it passes does not mean that it is fixed.
-      const auto source = internal::SourceOfScenario(protocol, *scenario);
-      if (const auto made = source->Make({}); made.ok()) {
-        return absl::InvalidArgumentError(std::string(report.status().message()) + ". " +
-                                          source->RemarkOn(*made));
-      }
-    }
     if (!report.ok()) return report.status();
-    CorpusEntry shorter = entry;
-    if (shrink.rules != nullptr && !report->signature.empty())
-      shorter.signature = report->signature;
-    if (shorter.signature != entry.signature) shorter.id = GroupId(shorter.signature);
-    shorter.actions = CountActions(report->test.value_or(report->shrunk.scenario));
-    for (const std::string& one : {report->signature, report->outline}) {
-      if (report->needs.has_value() && std::ranges::count(shorter.signatures, one) == 0)
-        shorter.signatures.push_back(one);
-    }
-    return Shorter(shorter, ShrunkFile(*report, protocol, entry.replay_command));
+    return Shorter(CountActions(report->test.value_or(report->shrunk.scenario)),
+                   ShrunkFile(*report, protocol, entry.replay_command));
   };
+  CallOptions call;
+  call.stop = [&shrink] { return shrink.stop != nullptr && shrink.stop->load(); };
   const auto called =
       RunExecutor(internal::LimitsToJudge(internal::CheckOf(*scenario), limits))
           .CallTrying(
               [&](const RunExecutor& variants) { return internal::ResultText(shorten(variants)); },
-              {}, IsFatal(entry.invariant));
+              call, IsFatal(entry.invariant));
+  if (call.stop()) return entry.actions;
   if (!called.ok()) return called.status();
   if (called->death.has_value()) {
     return absl::InternalError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
   }
-  const auto shortened = internal::ReadResult<Shorter>(called->value);
-  if (!shortened.ok()) return shortened.status();
-  auto [smaller, text] = *shortened;
-  // An entry that no longer fails guards another bug, so the two are not merged.
-  if (const auto other = ReadEntry(FolderOf(corpus, smaller));
-      smaller.id != entry.id && other.ok()) {
-    const CorpusVerdict verdict = RunEntry(corpus, *other, protocol, limits);
-    if (!verdict.fails || verdict.decisions > 0 || !verdict.stale.empty() ||
-        other->defect != entry.defect)
-      smaller.id = entry.id;
-  }
-  if (smaller == entry) return entry;
-  const std::string place = FolderOf(corpus, smaller);
-  std::error_code error;
-  if (smaller.id != entry.id && fs::exists(place, error)) {  // that group has an entry already
-    const auto other = ReadEntry(place);
-    if (!other.ok()) return other.status();
-    if (other->actions <= smaller.actions) {
-      if (auto status = RemoveFromCorpus(corpus, entry); !status.ok()) return status;
-      return *other;
-    }
-    if (auto status = RemoveFromCorpus(corpus, *other); !status.ok()) return status;
-  }
-  if (smaller.id != entry.id) fs::rename(folder, place, error);
-  if (error) return absl::InvalidArgumentError("cannot write " + place + ": " + error.message());
-  auto status = WriteFile(place + "/" + kScenarioFile, text);
-  if (status.ok()) status = WriteFile(place + "/" + kEntryFile, JsonText(ToJson(smaller)));
+  const auto shorter = internal::ReadResult<Shorter>(called->value);
+  if (!shorter.ok()) return shorter.status();
+  if (shorter->first == entry.actions) return entry.actions;
+  entry.actions = shorter->first;
+  auto status = WriteFile(folder + "/" + kScenarioFile, shorter->second);
+  if (status.ok()) status = WriteEntry(folder, entry);
   if (!status.ok()) return status;
-  return smaller;
+  return entry.actions;
+}
+
+absl::Status HuntCorpus::Run(const ChildLimits& limits, const std::atomic<bool>& stop,
+                             const std::function<void(const CorpusVerdict&)>& on_verdict) {
+  if (setup_.folder.empty()) return absl::OkStatus();
+  auto entries = ReadCorpus(setup_.folder, std::string(setup_.protocol->name()));
+  if (!entries.ok()) return entries.status();
+  for (CorpusEntry& entry : *entries) {
+    ids_.insert(entry.id);
+    if (entry.defect != setup_.defect) continue;
+    CorpusVerdict verdict =
+        RunEntry(setup_.folder, entry, *setup_.protocol, limits, stop, setup_.is_old);
+    verdict.is_old &= !verdict.is_back();
+    Note(verdict);
+    if (verdict.is_fixed() && entry.fixed.empty()) {
+      entry.fixed = UtcNow();
+      unwritten_.Update(WriteEntry(FolderOf(setup_.folder, entry), entry));
+    }
+    if (!verdict.interrupted) on_verdict(verdict);
+  }
+  return absl::OkStatus();
+}
+
+void HuntCorpus::Note(const CorpusVerdict& verdict) {
+  const CorpusEntry& entry = verdict.entry;
+  ++results_.entries_run;
+  internal::Evidence evidence = verdict.evidence();
+  // A nightly hunt must not fail forever because the code has outgrown the files of a fixed bug.
+  if (!entry.fixed.empty() && verdict.undecided.empty()) evidence.undecided = 0;
+  // The signature of its failure may have changed since it was added, as when a line has moved.
+  if (!internal::Decide(evidence).passed()) open_.insert({entry.signature, verdict.signature});
+  if (verdict.interrupted) return;  // the hunt says so
+  if (verdict.has_violation()) {
+    const bool is_allowed =
+        verdict.is_old || (setup_.allow_known && verdict.fails && !verdict.is_back());
+    results_.failing.push_back({entry.id, ShowVerdict(verdict), is_allowed, verdict.is_old});
+    ends_hunt_ |= verdict.fails && !verdict.is_of_trace && !is_allowed;
+  }
+  evidence.wish = internal::Evidence::Wish::kEither;  // `results_` has the violation
+  const internal::Verdict rest = internal::Decide(evidence);
+  if (rest.passed() && (verdict.has_violation() || verdict.is_fixed())) return;
+  const char* const brief = !verdict.error.empty()   ? "a corpus entry cannot be run"
+                            : !verdict.stale.empty() ? "a corpus entry is stale"
+                            : rest.passed()          ? "a corpus entry may not be fixed"
+                                                     : "a corpus entry is undecided";
+  const std::string name = !verdict.error.empty()      ? "files"
+                           : verdict.undecided.empty() ? "stale " + entry.id
+                                                       : "undecided " + entry.id;
+  caveats_.push_back({rest.code, name, "Corpus entry " + ShowVerdict(verdict), {}, brief});
+}
+
+absl::Status HuntCorpus::Add(FindingReport report, const SeededRuns& runs,
+                             const RunExecutor& executor) const {
+  if (setup_.folder.empty() || open_.contains(report.signature)) return absl::OkStatus();
+  if (report.scenario.empty()) {
+    if (auto status = AddWholeScenario(report, runs, executor); !status.ok()) return status;
+  }
+  // An earlier entry of this group guards a bug that was fixed, and must stay.
+  std::string id = GroupId(report.signature);
+  while (ids_.contains(id)) id = GroupId(id);
+  return Store(setup_.folder,
+               {.id = id,
+                .protocol = std::string(setup_.protocol->name()),
+                .defect = setup_.defect,
+                .signature = report.signature,
+                .invariant = report.outcome.violation->invariant,
+                .summary = report.outcome.violation->summary,
+                .run_seed = report.outcome.seed,
+                .actions = report.size(),
+                .replay_command = report.replay_command,
+                .added = UtcNow()},
+               report);
 }
 
 }  // namespace stampede

@@ -2,8 +2,10 @@
 #ifndef STAMPEDE_HUNT_FOLDER_CORPUS_H_
 #define STAMPEDE_HUNT_FOLDER_CORPUS_H_
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,8 +14,11 @@
 #include "stampede/core/fields.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/shrink_within.h"
+#include "stampede/hunt/folder/hunt_state.h"
 #include "stampede/hunt/process/child_process.h"
+#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {
@@ -31,29 +36,15 @@ struct CorpusEntry {
   std::uint64_t run_seed = 0;
   std::uint64_t actions = 0;  // of the scenario
   std::string replay_command;
-  std::string added;          // UTC
-  bool tells_causes = false;  // the signature tells findings by their faults
-  // All that a finding may match: `signature`, the outline of its steps, and after RunEntry() both
-  // as this build computes them from the scenario.
-  std::vector<std::string> signatures = {};
-  std::vector<std::string> path = {};  // see FailureSite; RunEntry() sets it
-  std::string fixed = {};  // UTC: when a hunt first saw its scenario pass; empty: none has
+  std::string added;       // UTC
+  std::string fixed = {};  // UTC: when a hunt first saw it pass; empty: none has
   STAMPEDE_FIELDS(CorpusEntry, id, protocol, defect, signature, invariant, summary, run_seed,
-                  actions, replay_command, added, tells_causes, signatures, path, fixed)
+                  actions, replay_command, added, fixed)
 };
 
 // The entries of `protocol` (empty: of all protocols), sorted by id. A missing folder has none.
 absl::StatusOr<std::vector<CorpusEntry>> ReadCorpus(const std::string& corpus,
                                                     const std::string& protocol = "");
-std::string FolderOf(const std::string& corpus, const CorpusEntry& entry);
-
-// Adds the report unless the corpus has an equally short or shorter one under `entry.id`, which by
-// default is its group's. Returns whether it was added. The entry appears atomically, so several
-// hunts may add at once.
-absl::StatusOr<bool> AddToCorpus(const std::string& corpus, CorpusEntry entry,
-                                 const FindingReport& report);
-// Stores that the entry's bug is fixed, so that nothing excuses its return.
-absl::Status MarkAsFixed(const std::string& corpus, CorpusEntry entry);
 absl::Status RemoveFromCorpus(const std::string& corpus, const CorpusEntry& entry);
 
 // The result of running an entry with this build.
@@ -65,38 +56,82 @@ struct CorpusVerdict {
   std::uint64_t idle = 0;        // actions of the scenario that never took effect
   std::uint64_t skipped = 0;     // decisions of the trace that no longer applied
   std::uint64_t decisions = 0;   // all decisions of the trace
-  std::string stale = {};        // why its scenario no longer fits the code; empty if it fits
+  std::string stale = {};        // which of its files no longer fits the code, and why
   std::string failing_run = {};  // of the search, if only that fails: see Rechecked
   bool is_of_trace = false;      // the scenario has not failed, so the trace was replayed
   bool is_old = false;           // a baseline has its failure too
   std::string doubt = {};        // why it may pass with its bug: see Rechecked
+  std::string undecided = {};    // why a run without a violation does not pass
+  std::string signature = {};    // of the violation
+  bool interrupted = false;      // then only `entry` is set
   STAMPEDE_FIELDS(CorpusVerdict, entry, fails, violation, error, idle, skipped, decisions, stale,
-                  failing_run, is_of_trace, is_old, doubt)
+                  failing_run, is_of_trace, is_old, doubt, undecided, signature, interrupted)
 
-  // Whether the entry was run with what found it, so that a pass means something.
-  bool is_conclusive() const { return error.empty() && stale.empty() && doubt.empty(); }
+  bool has_violation() const { return fails || !violation.empty(); }
+  // Whether its scenario fails although a hunt has seen it pass. The long run of a trace does not
+  // count, because another bug often breaks the same invariant there.
+  bool is_back() const { return fails && !is_of_trace && !entry.fixed.empty(); }
+  internal::Evidence evidence() const;
+  // Whether it passes, without a doubt. Nothing else may mark an entry as fixed, or delete it.
+  bool is_fixed() const { return internal::Decide(evidence()).passed() && doubt.empty(); }
 };
-// Updates an entry from the run in which it still fails. It is called in a child.
-using EntryUpdate = void (*)(const ProtocolDriver&, const scenario::Scenario& failing,
-                             const Violation&, CorpusEntry&);
-// Runs the scenario and, if that has no violation, replays the trace tolerantly. Uses children,
-// with the entry's own limits in place of defaults in `limits`.
-// With `searches`, also searches near the scenario, as `run --search near` does.
+// Runs the scenario, and searches near it as `run --search near` does. If that finds no violation,
+// replays the trace tolerantly. Uses children, with the entry's own limits in place of defaults in
+// `limits`.
 CorpusVerdict RunEntry(const std::string& corpus, const CorpusEntry& entry,
                        const ProtocolDriver& protocol, const ChildLimits& limits,
-                       bool searches = false, EntryUpdate update = nullptr,
-                       const internal::IsOldFailure& is_old = {});
+                       const std::atomic<bool>& stop, const internal::IsOldFailure& is_old = {});
 // The file and, unless empty, the option with which `replay` shows the violation of the verdict.
 std::pair<std::string, std::string> FailingRunOf(const std::string& corpus,
                                                  const CorpusVerdict& verdict);
 // The verdict as one human-readable line.
 std::string ShowVerdict(const CorpusVerdict& verdict);
 
-// Shrinks the entry's scenario further in a child. Returns the updated entry, which by
-// `shrink.rules` may now belong to another group.
-absl::StatusOr<CorpusEntry> MinimizeEntry(const std::string& corpus, const CorpusEntry& entry,
-                                          const ProtocolDriver& protocol,
-                                          const ShrinkLimits& shrink, const ChildLimits& limits);
+// Shrinks the entry's scenario further in a child, and returns its number of actions. After
+// `shrink.stop` it changes nothing. REQUIRES: the scenario violates the entry's invariant.
+absl::StatusOr<std::uint64_t> MinimizeEntry(const std::string& corpus, CorpusEntry entry,
+                                            const ProtocolDriver& protocol,
+                                            const ShrinkLimits& shrink, const ChildLimits& limits);
+
+// A hunt runs the entries of its corpus first, and adds its own findings at the end.
+class HuntCorpus {
+ public:
+  struct Setup {
+    std::string folder;                        // empty: nothing is run or stored
+    const ProtocolDriver* protocol = nullptr;  // must outlive this object
+    std::string defect;                        // entries with another defect are skipped
+    bool allow_known = false;                  // entries that still fail do not count
+    internal::IsOldFailure is_old = {};  // optional: entries that fail on a baseline do not count
+  };
+  explicit HuntCorpus(Setup setup) : setup_(std::move(setup)) {}
+
+  // Runs the entries, and calls `on_verdict` for each that `stop` has not interrupted.
+  absl::Status Run(const ChildLimits& limits, const std::atomic<bool>& stop,
+                   const std::function<void(const CorpusVerdict&)>& on_verdict);
+  // Stores the report of a group, unless an entry of that group is still open. `runs` are the
+  // hunt's. Several hunts may add at once. Call after Run().
+  absl::Status Add(FindingReport report, const SeededRuns& runs, const RunExecutor& executor) const;
+
+  const CorpusResults& results() const { return results_; }
+  // For the entries that could not be judged.
+  const std::vector<internal::Caveat>& caveats() const { return caveats_; }
+  // Whether the scenario of an entry still fails without an excuse, which ends a hunt as any other
+  // finding does.
+  bool ends_hunt() const { return ends_hunt_; }
+  // Why Run() could not store that an entry is fixed. A corpus may be read-only.
+  const absl::Status& unwritten() const { return unwritten_; }
+
+ private:
+  void Note(const CorpusVerdict& verdict);
+
+  const Setup setup_;
+  std::set<std::string> ids_;   // of all entries from before this hunt
+  std::set<std::string> open_;  // the signatures of those that are not fixed
+  CorpusResults results_;
+  std::vector<internal::Caveat> caveats_;
+  bool ends_hunt_ = false;
+  absl::Status unwritten_;
+};
 
 }  // namespace stampede
 

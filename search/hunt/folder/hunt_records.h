@@ -43,7 +43,7 @@ RecordedFinding Record(const Nondeterminism& found, std::string replay_command);
 struct RecordedGroup {
   std::string id;
   std::string signature;
-  bool provisional = false;  // the signature is that of the violation alone
+  bool provisional = false;  // see FindingReport
   std::string invariant;
   std::string summary;
   std::uint64_t run = 0;  // the run of the shortest finding

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "stampede/core/json.h"
+#include "stampede/hunt/folder/upgrade.h"
 #include "stampede/sim/faults/struck_by.h"
 
 namespace stampede {
@@ -117,7 +118,6 @@ void HuntConditions::Add(const HuntConditions& other) {
   for (const CorpusResults::FailingEntry& entry : other.corpus.failing) {
     if (std::ranges::count(corpus.failing, entry) == 0) corpus.failing.push_back(entry);
   }
-  corpus.allowed_runs.insert(other.corpus.allowed_runs.begin(), other.corpus.allowed_runs.end());
 }
 
 void NamedCounts::Add(const NamedCounts& other) {
@@ -239,11 +239,12 @@ Json StateToJson(const HuntState& state) {
   return json;
 }
 
-absl::StatusOr<HuntState> StateFromJson(const Json& json) {
+absl::StatusOr<HuntState> StateFromJson(Json json) {
   HuntState state;
   if (!json.is_object() || !json.contains("made")) {
     return absl::InvalidArgumentError("it does not list the completed runs");
   }
+  internal::UpgradeProgress(json);
   auto made = RangesFromJson(json["made"]);
   if (!made.ok()) return made.status();
   state.made = *std::move(made);

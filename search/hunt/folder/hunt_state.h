@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_HUNT_FOLDER_HUNT_STATE_H_
 #define STAMPEDE_HUNT_FOLDER_HUNT_STATE_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -62,11 +63,15 @@ struct CorpusResults {
     bool is_allowed = false;  // by --allow-known, or because it `is_old`
     bool is_old = false;      // a baseline has its failure too
     STAMPEDE_FIELDS(FailingEntry, id, text, is_allowed, is_old)
+
+    bool is_known() const { return is_allowed && !is_old; }
   };
   std::uint64_t entries_run = 0;
   std::vector<FailingEntry> failing;
-  std::set<std::uint64_t> allowed_runs;  // those whose findings --allow-known has accepted
-  STAMPEDE_FIELDS(CorpusResults, entries_run, failing, allowed_runs)
+  STAMPEDE_FIELDS(CorpusResults, entries_run, failing)
+
+  // Whether --allow-known has excused an entry.
+  bool allows_known() const { return std::ranges::any_of(failing, &FailingEntry::is_known); }
 };
 
 // The runs of a hunt with a baseline that fail in one way (see RowOf), and what is known about
@@ -115,9 +120,10 @@ struct HuntConditions {
   std::uint64_t findings_without_defect = 0;
   std::vector<FailureRow> rows = {};         // of a hunt with a baseline. Each shard has its own
   std::vector<std::string> faults_off = {};  // see FaultsThatAreOff()
+  bool had_time_left = false;                // its runs ended before its time limit
   STAMPEDE_FIELDS(HuntConditions, caveats, allow_undecided, has_fewer_faults, is_shard,
                   was_interrupted, has_time_limit, corpus, expects_finding, findings_without_defect,
-                  rows, faults_off)
+                  rows, faults_off, had_time_left)
 
   // For a merge.
   void Add(const HuntConditions& other);
@@ -151,7 +157,7 @@ struct HuntState {
   std::vector<std::string> same_in_second_process = {};
 };
 nlohmann::ordered_json StateToJson(const HuntState& state);
-absl::StatusOr<HuntState> StateFromJson(const nlohmann::ordered_json& json);
+absl::StatusOr<HuntState> StateFromJson(nlohmann::ordered_json json);
 
 // The current time in the format of HuntState::time.
 std::string UtcNow();

@@ -262,9 +262,6 @@ HuntSummary HuntMerger::Finish() {
                                                                   : GroupId(finding.signature);
       HuntGroup& group = groups_[id];
       if (lists_runs_) group.group.runs.push_back(finding.run);
-      const auto& conditions = merged_.state.conditions;
-      group.is_allowed = (group.count == 0 || group.is_allowed) && conditions.has_value() &&
-                         conditions->corpus.allowed_runs.contains(finding.run);
       if (group.count++ == 0 && group.folder.empty()) {
         group.group.id = id;
         group.group.signature = finding.signature;

@@ -52,6 +52,15 @@ bool HuntSummary::is_doubtful(std::uint64_t run) const {
                              [run](const FailureRow& row) { return row.doubtful.contains(run); });
 }
 
+std::uint64_t HuntSummary::violations() const {
+  const auto counts = [this](const RecordedFinding& finding) {
+    return finding.outcome.has_value() && !is_doubtful(finding.run);
+  };
+  return static_cast<std::uint64_t>(std::ranges::count_if(findings, counts) +
+                                    std::ranges::count(conditions().corpus.failing, false,
+                                                       &CorpusResults::FailingEntry::is_allowed));
+}
+
 std::vector<Nondeterminism> HuntSummary::nondeterministic() const {
   std::vector<Nondeterminism> found;
   for (const RecordedFinding& finding : findings) {

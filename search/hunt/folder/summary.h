@@ -23,7 +23,6 @@ struct HuntGroup {
   RecordedGroup group;      // the record with the shortest report
   std::string folder;       // the folder of that report; empty if there is none yet
   std::uint64_t count = 0;  // the number of findings
-  bool is_allowed = false;  // --allow-known has accepted all of them
   std::optional<FindingReport> report = {};        // if it can be read
   std::vector<std::string> first_difference = {};  // from a baseline; not stored
 
@@ -67,6 +66,8 @@ struct HuntSummary {
   std::vector<Nondeterminism> nondeterministic() const;
   // Whether the finding of this run may be an old failure, which the baseline could not confirm.
   bool is_doubtful(std::uint64_t run) const;
+  // The findings that are not in doubt, and the failing corpus entries that nothing excuses.
+  std::uint64_t violations() const;
   std::vector<internal::OverviewRow> overview() const;
 };
 

@@ -1,6 +1,7 @@
 #include "stampede/hunt/folder/upgrade.h"
 
 #include <algorithm>
+#include <initializer_list>
 #include <map>
 #include <set>
 #include <string>
@@ -14,11 +15,14 @@
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/scenarios/internal/earlier_wording.h"
-#include "stampede/scenarios/scenario_result.h"
 
 namespace stampede::internal {
 namespace {
+
+void EraseKeys(Json& json, std::initializer_list<const char*> keys) {
+  if (!json.is_object()) return;
+  for (const char* key : keys) json.erase(key);
+}
 
 // The same violations may have had other signatures.
 void RenewSignatures(HuntFolderContents& contents) {
@@ -142,25 +146,17 @@ absl::Status Upgrade(HuntSummary& summary, const ProtocolRegistry& protocols) {
 }
 
 void UpgradeReport(Json& report) {
-  if (!report.is_object()) return;
-  for (const char* key : {"asides", "worths"}) report.erase(key);
+  EraseKeys(report, {"asides", "worths", "story_signature", "needs", "path", "outline"});
 }
 
-bool MatchesOldEntry(const CorpusEntry& entry, const FindingReport& report) {
-  const Violation& violation = *report.outcome.violation;
-  const auto is_signature = [&report](const scenario::Quotation& signature) {
-    return signature.parts == std::vector{report.signature};
-  };
-  if (std::ranges::any_of(InCurrentWording(entry.signature), is_signature)) return true;
-  if (entry.tells_causes) return false;
-  Violation plain = violation;
-  // The brackets make a quotation fit only the whole summary.
-  const auto whole = [](const std::string& summary) { return "<" + WithoutData(summary) + ">"; };
-  plain.summary = whole(violation.summary);
-  plain.details.clear();
-  return entry.signature == report.story_signature ||
-         std::ranges::any_of(InCurrentWording(whole(entry.summary)),
-                             [&plain](const auto& summary) { return Fits(summary, plain); });
+void UpgradeEntry(Json& entry) {
+  EraseKeys(entry, {"tells_causes", "signatures", "path"});
+}
+
+// A guess excused these runs, so they count as findings now.
+void UpgradeProgress(Json& progress) {
+  if (progress.contains("conditions") && progress["conditions"].contains("corpus"))
+    EraseKeys(progress["conditions"]["corpus"], {"allowed_runs"});
 }
 
 }  // namespace stampede::internal

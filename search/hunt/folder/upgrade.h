@@ -5,7 +5,6 @@
 
 #include "absl/status/status.h"
 #include "nlohmann/json_fwd.hpp"
-#include "stampede/hunt/folder/corpus.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/summary.h"
 
@@ -15,13 +14,10 @@ void Upgrade(HuntFolderContents& contents);
 // Adds what only all shards together, or the protocol, can tell. Fails if the directories have no
 // outline and `protocols` lacks their protocol.
 absl::Status Upgrade(HuntSummary& summary, const ProtocolRegistry& protocols);
-// For the contents of a report.json, before they are decoded.
+// For the contents of a report.json, an entry.json and a line of progress, before they are decoded.
 void UpgradeReport(nlohmann::ordered_json& report);
-
-// Whether an earlier release would have stored the report as this entry. Only the report
-// tells which translation of the entry's wording is right.
-// REQUIRES: both have the same invariant.
-bool MatchesOldEntry(const CorpusEntry& entry, const FindingReport& report);
+void UpgradeEntry(nlohmann::ordered_json& entry);
+void UpgradeProgress(nlohmann::ordered_json& progress);
 
 }  // namespace stampede::internal
 

@@ -27,26 +27,6 @@ TEST(FolderUpgrade, RecomputesTheSignaturesOfFindingsAndGroups) {
   EXPECT_EQ(contents.groups[0].kinds, std::vector{signature});
 }
 
-TEST(FolderUpgrade, MatchesAnEntryInEarlierWording) {
-  FindingReport report;
-  report.outcome.violation = {
-      "echo", "c1: echo 7 returned 8, which does not echo the request", {}, 0, {}, {}};
-  report.signature = SignatureOf(*report.outcome.violation);
-  report.story_signature = "another story";
-  CorpusEntry entry;
-  entry.invariant = "echo";
-  entry.tells_causes = false;
-  entry.signature = "echo at a client in Reply";
-  entry.summary = "c0 got an answer that is no echo";
-  EXPECT_TRUE(MatchesOldEntry(entry, report));
-  for (const char* other : {"c0 got an answer that repeats an id", "c0: echo 1 returned 2"}) {
-    entry.summary = other;
-    EXPECT_FALSE(MatchesOldEntry(entry, report)) << other;
-  }
-  entry.signature = "echo: c#: echo # returned #, which is no echo";
-  EXPECT_TRUE(MatchesOldEntry(entry, report));
-}
-
 TEST(FolderUpgrade, TakesLimitsFromTheCommandButNotFromThatOfANode) {
   HuntFolderContents contents = FolderWithViolation("echo", "no echo");
   contents.hunt.command = R"(stampede hunt --node 'node '\''a'\'' --memory 1G' --step-timeout=2s)";
@@ -74,11 +54,20 @@ TEST(FolderUpgrade, DropsTheSettingOfAnOlderKernel) {
 }
 
 TEST(FolderUpgrade, DropsTheUnusedKeysOfAReport) {
-  Json json = *ParseJson(R"({"count": 2, "asides": [1], "worths": []})");
+  Json json = *ParseJson(R"({"count": 2, "asides": [1], "worths": [], "needs": null,
+                            "story_signature": "", "path": [], "outline": ""})");
   UpgradeReport(json);
   FindingReport report;
   EXPECT_TRUE(FromJson(json, report).ok());
   EXPECT_EQ(report.count, 2);
+}
+
+TEST(FolderUpgrade, DropsTheRunsThatACorpusExcused) {
+  HuntState state;
+  state.conditions.emplace().corpus.entries_run = 2;
+  Json json = StateToJson(state);
+  json["conditions"]["corpus"]["allowed_runs"] = {1, 5};
+  EXPECT_EQ(StateFromJson(json).value().conditions.value().corpus.entries_run, 2);
 }
 
 }  // namespace

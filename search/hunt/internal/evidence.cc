@@ -81,22 +81,16 @@ class HuntCaveats {
 
   void AddCorpus() {
     const CorpusResults& corpus = conditions_.corpus;
-    if (!corpus.failing.empty()) {
-      const std::string brief =
-          Counted(corpus.failing.size(), "corpus entry fails", "corpus entries fail");
-      Caveat& caveat =
-          caveats_.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
-      for (const auto& entry : corpus.failing)
-        caveat.advice.push_back(
-            entry.text + (entry.is_allowed && !entry.is_old ? " (allowed by --allow-known)" : ""));
+    if (corpus.failing.empty()) return;
+    const std::string brief =
+        Counted(corpus.failing.size(), "corpus entry fails", "corpus entries fail");
+    Caveat& caveat = caveats_.emplace_back(Caveat{kNothingFound, "corpus", brief + ".", {}, brief});
+    for (const auto& entry : corpus.failing)
+      caveat.advice.push_back(entry.text + (entry.is_known() ? " (allowed by --allow-known)" : ""));
+    if (corpus.allows_known() && summary_.failing_runs() > 0) {
+      caveat.advice.emplace_back(
+          "--allow-known excuses no random run. --baseline excuses old failures: see docs/ci.md.");
     }
-    if (corpus.allowed_runs.empty()) return;
-    caveats_.push_back(
-        {kNothingFound,
-         "known findings",
-         "--allow-known excused " + Counted(corpus.allowed_runs.size(), "run", "runs") +
-             " by a guess: a new bug that fails in the same way cannot be told apart.",
-         {"--baseline decides by running an earlier build: see docs/ci.md."}});
   }
 
   void AddUnfinished() {
@@ -453,21 +447,14 @@ std::vector<Caveat> CaveatsOfRuns(const HuntSummary& summary, const CommandOfSee
   return all;
 }
 
-void CountFindings(const HuntSummary& summary, Evidence& evidence) {
+// The runs that a hunt without shards has left out, unless it had a reason to stop.
+std::uint64_t RunsLeftOut(const HuntSummary& summary) {
   const HuntConditions& conditions = summary.conditions();
-  for (const RecordedFinding& finding : summary.findings) {
-    if (finding.nondeterminism.has_value()) ++evidence.contradictions;
-    if (!finding.outcome.has_value()) continue;
-    if (!conditions.corpus.allowed_runs.contains(finding.run) && !summary.is_doubtful(finding.run))
-      ++evidence.violations;
-    evidence.contradictions += EvidenceOf(*finding.outcome).contradictions;
-  }
-  for (const auto& entry : conditions.corpus.failing)
-    evidence.violations += entry.is_allowed ? 0 : 1;
-  // Such findings do not show that the hunt can find the planted defect.
-  if (conditions.expects_finding && conditions.findings_without_defect > 0 &&
-      conditions.findings_without_defect >= summary.failing_runs())
-    evidence.violations = 0;
+  if (!summary.findings.empty() || summary.violations() > 0 || summary.was_interrupted() ||
+      (conditions.has_time_limit && !conditions.had_time_left))
+    return 0;
+  const std::uint64_t asked = summary.hunt.runs.size();
+  return asked - std::min(asked, summary.state.counts.runs);
 }
 
 void AddMissingRuns(const HuntSummary& summary, Evidence& evidence) {
@@ -481,8 +468,47 @@ void AddMissingRuns(const HuntSummary& summary, Evidence& evidence) {
     std::erase_if(evidence.caveats,
                   [](const Caveat& caveat) { return caveat.code != kNothingFound; });
     evidence.caveats.push_back(MakeCaveat(CaveatKind::kDamaged));
-  } else if ((!summary.is_whole() && !summary.not_covered.empty()) || !summary.unread.empty()) {
+  } else if (!summary.unread.empty()) {
     evidence.caveats.push_back(MakeCaveat(CaveatKind::kNotCovered));
+  } else if (summary.is_whole()) {
+    evidence.not_run = RunsLeftOut(summary);
+  } else if (!summary.not_covered.empty() ||
+             (!summary.state.ended && hunt.runs.to == HuntDescription().runs.to)) {
+    // A hunt without --runs has no ranges to miss, and is complete only when it has ended.
+    evidence.caveats.push_back(MakeCaveat(CaveatKind::kNotCovered));
+  }
+}
+
+Evidence EvidenceOfHunt(const HuntSummary& summary, const CommandOfSeed& replay_command) {
+  Evidence evidence;
+  evidence.checked = summary.state.counts.runs;
+  // With --runs 0, only the corpus is run.
+  if (summary.hunt.runs.empty()) evidence.checked += summary.conditions().corpus.entries_run;
+  evidence.violations = summary.violations();
+  for (const RecordedFinding& finding : summary.findings) {
+    if (finding.nondeterminism.has_value()) ++evidence.contradictions;
+    if (finding.outcome.has_value())
+      evidence.contradictions += EvidenceOf(*finding.outcome).contradictions;
+  }
+  evidence.caveats = CaveatsOfRuns(summary, replay_command);
+  AddMissingRuns(summary, evidence);
+  return evidence;
+}
+
+// The only place where --expect-finding and --exit-zero affect a hunt's verdict.
+void ApplyWish(const HuntSummary& summary, bool exit_zero, Evidence& evidence) {
+  if (const HuntConditions& conditions = summary.conditions(); conditions.expects_finding) {
+    evidence.wish = Evidence::Wish::kViolation;
+    // Such findings do not show that the hunt can find the planted defect.
+    if (conditions.findings_without_defect > 0 &&
+        conditions.findings_without_defect >= summary.failing_runs())
+      evidence.violations = 0;
+  } else if (exit_zero) {
+    evidence.wish = Evidence::Wish::kEither;
+    // A finding that may be old must not fail a job that one which is new would pass.
+    for (Caveat& caveat : evidence.caveats) {
+      if (caveat.kind == CaveatKind::kCannotTell) caveat.code = kNothingFound;
+    }
   }
 }
 
@@ -504,22 +530,8 @@ std::vector<std::string> ShowEvidence(const FailureRow& row) {
 }
 
 Verdict VerdictOn(const HuntSummary& summary, const CommandOfSeed& replay_command, bool exit_zero) {
-  Evidence evidence;
-  if (exit_zero) {
-    evidence.wish = Evidence::Wish::kEither;
-  } else if (summary.conditions().expects_finding) {
-    evidence.wish = Evidence::Wish::kViolation;
-  }
-  evidence.checked = summary.state.counts.runs;
-  // With --runs 0, only the corpus is run.
-  if (summary.hunt.runs.empty()) evidence.checked += summary.conditions().corpus.entries_run;
-  evidence.caveats = CaveatsOfRuns(summary, replay_command);
-  for (Caveat& caveat : evidence.caveats) {
-    // A finding that may be old must not fail a job that one which is new would pass.
-    if (exit_zero && caveat.kind == CaveatKind::kCannotTell) caveat.code = kNothingFound;
-  }
-  CountFindings(summary, evidence);
-  AddMissingRuns(summary, evidence);
+  Evidence evidence = EvidenceOfHunt(summary, replay_command);
+  ApplyWish(summary, exit_zero, evidence);
   return Decide(std::move(evidence));
 }
 

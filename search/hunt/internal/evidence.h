@@ -16,6 +16,7 @@ namespace stampede::internal {
 
 // The verdict of `hunt`, `status`, `merge`, `report` and of hunts in tests. `exit_zero` is an
 // option of one command and is never stored, so that a merge fails for what its shards have found.
+// It has no effect on a hunt that expects a finding.
 Verdict VerdictOn(const HuntSummary& summary, const CommandOfSeed& replay_command = {},
                   bool exit_zero = false);
 

@@ -1,11 +1,65 @@
 #include "stampede/hunt/internal/sabotage_audit.h"
 
+#include <algorithm>
 #include <chrono>
+#include <set>
+#include <utility>
 
-#include "stampede/core/run_position.h"
 #include "stampede/hunt/files/figures.h"
 
 namespace stampede::internal {
+namespace {
+
+// Repeats without the saboteur the runs that violated an invariant or an undeclared guarantee.
+absl::Status RunControls(const RunNotes& notes, const SeededRuns& unspoiled,
+                         const Executor& executor, SabotageHunt& hunt) {
+  std::set<std::uint64_t> seeds;
+  if (!hunt.invariant.empty()) seeds.insert(hunt.run_seed);
+  for (const RunNote& note : notes.Of(CaveatKind::kUndeclaredViolation)) {
+    seeds.insert(note.run_seed);
+    hunt.undeclared = note.subject;
+  }
+  for (const std::uint64_t seed : seeds) {
+    const auto control = executor.MakeRun(unspoiled, seed);
+    if (!control.ok()) return control.status();
+    if (control->outcome.violation.has_value()) {
+      hunt.fails_anyway = true;
+      hunt.run_seed = seed;
+    } else if (hunt.undeclared_anyway.all.empty()) {
+      const auto found = control->totals.notes.Of(CaveatKind::kUndeclaredViolation);
+      hunt.undeclared_anyway.all.assign(found.begin(), found.end());
+    }
+  }
+  return absl::OkStatus();
+}
+
+// For a saboteur that was not noticed: why that shows no gap in the invariants; empty if it does.
+std::string WhyUndecided(const SabotageHunt& hunt) {
+  if (hunt.fails_anyway) {
+    return "run seed " + std::to_string(hunt.run_seed) +
+           " violates an invariant without the saboteur, too";
+  }
+  if (!hunt.undeclared_anyway.all.empty()) {
+    const RunNote& note = hunt.undeclared_anyway.all[0];
+    return "run seed " + std::to_string(note.run_seed) + " violates the undeclared guarantee " +
+           note.subject + " without the saboteur";
+  }
+  if (!hunt.undeclared.empty())
+    return "it violates only the undeclared guarantee " + hunt.undeclared;
+  const std::string runs = Counted(hunt.runs, "run", "runs");
+  if (hunt.strikes == 0) return "it found nothing to corrupt in " + runs;
+  return hunt.undecided == hunt.runs ? "no check reached a result in " + runs : "";
+}
+
+Evidence EvidenceOfSaboteur(const SabotageHunt& hunt) {
+  Evidence evidence{.checked = 1, .contradictions = hunt.contradictions};
+  evidence.interrupted = hunt.interrupted;
+  if (!hunt.noticed() && !hunt.interrupted)
+    ++(WhyUndecided(hunt).empty() ? evidence.violations : evidence.undecided);
+  return evidence;
+}
+
+}  // namespace
 
 absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Executor& executor,
@@ -33,19 +87,21 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     if (!result.ok()) return result.status();
     // An operation of the user's may be called `txn` too.
     const bool is_idle = result->findings.empty() && result->totals.answers.sabotaged == 0;
-    if (kind == Sabotage::kSplits && kinds.size() > 1 && is_idle) break;
+    if (kind == Sabotage::kSplits && kinds.size() > 1 && is_idle && !result->interrupted) break;
     SabotageHunt& hunt = hunts.emplace_back(
         SabotageHunt{kind, result->totals.runs, result->totals.answers.sabotaged});
     hunt.interrupted = result->interrupted;
+    hunt.undecided = result->totals.undecided;
+    hunt.contradictions = result->nondeterministic.size();
     if (!result->findings.empty()) {
       const Finding& finding = result->findings.front();
       hunt.runs = finding.run - plan.first + 1;
       hunt.invariant = finding.outcome.violation->invariant;
       hunt.run_seed = finding.outcome.seed;
-      const auto control = executor.MakeRun(**unspoiled, hunt.run_seed);
-      if (!control.ok()) return control.status();
-      hunt.fails_anyway = control->outcome.violation.has_value();
+      hunt.contradictions += EvidenceOf(finding.outcome).contradictions;
     }
+    if (auto status = RunControls(result->totals.notes, **unspoiled, executor, hunt); !status.ok())
+      return status;
     if (on_hunt) on_hunt(hunt);
     if (hunt.interrupted) break;
   }
@@ -56,14 +112,16 @@ Evidence EvidenceOf(std::span<const SabotageHunt> hunts) {
   Evidence evidence;
   for (const SabotageHunt& hunt : hunts) {
     if (hunt.is_allowed) continue;
-    ++evidence.checked;
-    const std::string name(EnumName(hunt.kind));
-    if (hunt.invariant == kInternalErrorName) ++evidence.contradictions;
-    if (hunt.noticed() && !hunt.interrupted) continue;
-    const int code = hunt.interrupted                         ? kWasInterrupted
-                     : hunt.fails_anyway || hunt.strikes == 0 ? kUndecided
-                                                              : kViolationFound;
-    evidence.caveats.push_back({code, name, name + ": " + ShowOutcome(hunt)});
+    Evidence own = EvidenceOfSaboteur(hunt);
+    if (const Verdict verdict = Decide(own); !verdict.passed()) {
+      const std::string name(EnumName(hunt.kind));
+      own.caveats.push_back({verdict.code, name, name + ": " + ShowOutcome(hunt)});
+    }
+    for (Caveat& caveat : CaveatsOfUndeclared(hunt.undeclared_anyway)) {
+      if (std::ranges::count(evidence.caveats, caveat.name, &Caveat::name) == 0)
+        own.caveats.push_back(std::move(caveat));
+    }
+    evidence.Add(std::move(own));
   }
   return evidence;
 }
@@ -71,13 +129,10 @@ Evidence EvidenceOf(std::span<const SabotageHunt> hunts) {
 std::string ShowOutcome(const SabotageHunt& hunt) {
   const std::string runs = Counted(hunt.runs, "run", "runs");
   if (hunt.is_allowed) return "skipped: the consistency model allows it";
+  if (hunt.contradictions > 0) return "cannot be trusted: hunt with this --saboteur to see why";
   if (hunt.noticed()) return "noticed by " + hunt.invariant + " within " + runs;
-  if (hunt.fails_anyway) {
-    return "undecided: run seed " + std::to_string(hunt.run_seed) +
-           " violates an invariant without the saboteur, too";
-  }
   if (hunt.interrupted) return "interrupted after " + runs;
-  if (hunt.strikes == 0) return "undecided: it found nothing to corrupt in " + runs;
+  if (const std::string why = WhyUndecided(hunt); !why.empty()) return "undecided: " + why;
   return "NOT NOTICED, though it was injected " + Counted(hunt.strikes, "time", "times") + " in " +
          runs;
 }

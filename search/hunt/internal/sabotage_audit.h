@@ -26,8 +26,15 @@ struct SabotageHunt {
   bool fails_anyway = false;   // that run violates an invariant without the saboteur, too
   bool is_allowed = false;     // by the consistency model, so it was not hunted
   bool interrupted = false;
+  std::uint64_t undecided = 0;       // of `runs`
+  std::uint64_t contradictions = 0;  // see Evidence
+  std::string undeclared = {};       // a guarantee that a run violated; empty if none did
+  RunNotes undeclared_anyway = {};   // violations of such guarantees without the saboteur
 
-  bool noticed() const { return !invariant.empty() && !fails_anyway; }
+  bool noticed() const {
+    return !invariant.empty() && !fails_anyway && contradictions == 0 &&
+           undeclared_anyway.all.empty();
+  }
 };
 
 // One hunt for each kind, or only for choices.sabotage if that is set. Each hunt has the runs of
@@ -36,7 +43,8 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Executor& executor,
     const std::atomic<bool>& stop, const std::function<void(const SabotageHunt&)>& on_hunt = {});
 
-// Sabotage that went unnoticed counts as a violation. Sabotage that never struck is undecided.
+// Sabotage that went unnoticed counts as a violation. It is undecided if it never struck, if no run
+// was judged, or if only an undeclared guarantee noticed it.
 Evidence EvidenceOf(std::span<const SabotageHunt> hunts);
 
 // "noticed by linearizability in run 3", "NOT NOTICED: ...".

@@ -50,7 +50,6 @@ void AddDirectoryKeys(const HuntSummary& summary, Json& json) {
   for (const HuntGroup& each : summary.groups) {
     Json group = ToJson(each.group);
     group["count"] = each.count;
-    group["allowed"] = each.is_allowed;
     group["folder"] = each.folder;
     if (each.report.has_value() && !each.report->shrunk_command.empty())
       group["shrunk_command"] = each.report->shrunk_command;
@@ -147,10 +146,6 @@ std::vector<JunitCase> CasesOf(const HuntSummary& summary, const Verdict& verdic
     for (const std::string& line : CommandsOf(report)) test.details.push_back(line);
     for (const std::string& line : each.first_difference) test.details.push_back(line);
     if (!report.mismatch.empty()) test.details.push_back("Warning: " + report.mismatch);
-    if (each.is_allowed) {
-      test.failure.clear();
-      test.skipped = "Known to the corpus: " + violation.summary;
-    }
     cases.push_back(std::move(test));
   }
   for (const Nondeterminism& found : summary.nondeterministic()) {
@@ -175,6 +170,16 @@ std::vector<JunitCase> CasesOf(const HuntSummary& summary, const Verdict& verdic
   return cases;
 }
 
+std::vector<std::string> UnmetDemands(const Verdict& verdict, bool has_stopped_at_finding) {
+  std::vector<std::string> texts;
+  // A hunt that stops at its first finding has had no chance to reach everything.
+  if (has_stopped_at_finding && verdict.code != kNeverReached) return texts;
+  for (const Caveat& caveat : verdict.caveats) {
+    if (caveat.code == kNeverReached) texts.push_back(caveat.text);
+  }
+  return texts;
+}
+
 }  // namespace internal
 
 Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
@@ -186,6 +191,7 @@ Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
   recorder.End({.keep_going = true}, ended);
   HuntSummary summary = internal::SummaryOf({}, recorder.state(), ended, nullptr);
   summary.hunt.hunt_seed = hunt_seed;
+  summary.hunt.runs = {0, result.totals.runs};  // the caller knows how many it asked for
   summary.hunt.outline = internal::OutlineOf(protocol);
   summary.state.seconds = elapsed.count();
   summary.difference = difference;

@@ -23,8 +23,7 @@ namespace stampede {
 // A run that violated an invariant.
 //
 // Findings that violate one invariant in one way form a *group*, whether or not they have one
-// cause. They share a *signature* (SignatureOf), and one report (FindingReport) represents them. A
-// corpus has finer signatures (StorySignature).
+// cause. They share a *signature* (SignatureOf), and one report (FindingReport) represents them.
 //
 // In file formats and some function names, a `kind` is the signature of a violation, and a `story`
 // is a report with its files.

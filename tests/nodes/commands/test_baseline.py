@@ -444,7 +444,8 @@ def test_a_corpus_never_excuses_the_return_of_a_fixed_bug(found, tmp_path):
     corpus = shutil.copytree(found / "corpus", tmp_path / "corpus")
     hunt = [*HUNT, "--corpus", corpus, "--allow-known"]
     code, said = jobs(*hunt, "--runs=10..11", "--shrink-runs=300", bug="twice")
-    assert code == 0 and "by a guess" in said and "--baseline" in said, said
+    assert code == 1 and "excuses no random run" in said and "--baseline" in said, said
+    assert jobs(*hunt, "--runs=0", bug="twice")[0] == 0
     code, said = jobs(*hunt, "--runs=0", bug="twice", old="twice")
     assert code == 0 and "as on the baseline" in said, said
     if count(False, True):

@@ -100,30 +100,9 @@ def test_two_handlers_are_two_places_of_one_row(tmp_path):
     assert re.search(r"replica, on Spend +seed", said) and "replica, on Revoke" in said, said
 
 
-def test_with_a_corpus_bugs_in_two_handlers_get_a_group_each(tmp_path):
-    run = command(tmp_path, CREDIT)
-    code, said = run(*ALL_FINDINGS, "--corpus=known", BUGS="Spend Revoke")
-    assert code == 1, said
-    handlers = [group["signature"].split(" in ")[1] for group in groups(tmp_path / "found")]
-    assert sorted(handlers) == ["Revoke (debt)", "Spend (debt)"], said
-
-
-def test_with_a_corpus_bugs_that_show_only_after_a_sync_get_a_group_each(tmp_path):
-    syncs = "message):\n        self.env.disk.put('k', 1); self.env.disk.sync()"
-    run = command(tmp_path, CREDIT.replace("message):", syncs))
-    said = run(*ALL_FINDINGS, "--corpus=known", BUGS="Spend Revoke")[1]
-    handlers = {group["signature"].split(" in ")[-1] for group in groups(tmp_path / "found")}
-    assert handlers >= {"Revoke (debt)", "Spend (debt)"}, said
+def test_a_directory_names_a_placeholder_for_its_nodes(tmp_path):
+    command(tmp_path, CREDIT)(*ALL_FINDINGS, BUGS="Spend Revoke")
     assert "replay SEED --shrunk --node COMMAND" in stampede("status", tmp_path / "found")[1]
-
-
-def test_a_known_bug_stays_known_when_reworded_and_hides_no_other(tmp_path):
-    run = command(tmp_path, CREDIT)
-    assert run(*HUNT, "--seed=1", "--corpus=known", BUGS="Spend")[0] == 1
-    again = *HUNT, "--seed=2", "--corpus=known", "--allow-known"
-    code, said = run(*again, BUGS="Spend", SAYS="the credit is negative")
-    assert code == 0 and "probably" in said, said
-    assert run(*again, BUGS="Spend Revoke")[0] == 1
 
 
 @pytest.mark.parametrize(
@@ -135,13 +114,6 @@ def test_a_run_of_many_replicas_shrinks_to_three(tmp_path, defect, seed, actions
     ((story,), (group,)) = stories(tmp_path / "h"), groups(tmp_path / "h")
     assert story["cluster"]["replicas"] == 3
     assert len(story["steps"]) < group["actions"] <= actions
-
-
-def test_the_same_steps_in_another_order_are_known(tmp_path):
-    hunt = "hunt", "vsr", "--defect=primary-keeps-own-log", "--jobs=1", "--corpus", tmp_path
-    assert stampede(*hunt, "--seed=1")[0] == 1
-    code, said = stampede(*hunt, "--seed=4", "--runs=12", "--allow-known")
-    assert code == 0 and "Known, as" in said, said
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import json
 import os
 import re
 import resource
+import shlex
 import signal
 import subprocess
 import sys
@@ -158,7 +159,58 @@ def test_all_commands_agree_on_the_corpus(tmp_path, faults, allows):
     assert stampede(*words, "--faults=restart", *common, cwd=tmp_path)[0] == 1
     words += [f"--faults={faults}"] + ["--allow-known"] * allows
     code, caveats = common_verdict(tmp_path, words, common)
-    assert code == (0 if allows else 1) and "corpus" in [caveat["name"] for caveat in caveats]
+    assert code == (0 if allows and faults == "none" else 1)
+    assert "corpus" in [caveat["name"] for caveat in caveats]
+
+
+@pytest.mark.parametrize("limit", [[], ["--for=1h"]])
+def test_a_hunt_that_ended_early_without_a_reason_does_not_pass(tmp_path, limit):
+    assert stampede("hunt", "abd", *SHORT_HUNT, *limit, "--out=hunt", cwd=tmp_path)[0] == 0
+    file = tmp_path / "hunt/progress.jsonl"
+    last = json.loads(file.read_text().splitlines()[-1])
+    file.write_text(json.dumps(last | {"runs": 4, "made": [[0, 4]]}) + "\n")
+    for wish in [], ["--exit-zero"]:
+        code, said = stampede("merge", "hunt", "--out=merged", *wish, cwd=tmp_path)
+        assert code == 4 and "ended early" in said, said
+
+
+def test_a_killed_hunt_without_a_number_of_runs_does_not_pass(tmp_path):
+    assert stampede("hunt", "abd", "--for=1s", "--jobs=1", "--out=hunt", cwd=tmp_path)[0] == 0
+    assert stampede("merge", "hunt", "--out=merged", cwd=tmp_path)[0] == 0
+    file = tmp_path / "hunt/progress.jsonl"
+    file.write_text(file.read_text().replace('"ended":true', '"ended":false'))
+    assert stampede("merge", "hunt", "--out=merged", cwd=tmp_path)[0] == 130
+
+
+@pytest.mark.parametrize(
+    "conditions",
+    [
+        ["--baseline=BUILD", "--allow-undecided=1%", "--repeat-every=0"],
+        ["--saboteur=wrong-answer", "--expect-finding"],
+    ],
+)
+def test_the_command_that_fills_a_gap_repeats_the_conditions(tmp_path, conditions):
+    (tmp_path / "node.py").write_text(STUCK_STORE.replace("self.env.id == 1", "False"))
+    node = f"{sys.executable} -B node.py"
+    build = shlex.join([os.environ["STAMPEDE"], "--node", node])
+    words = [word.replace("BUILD", build) for word in conditions]
+    words += ["--faults=none", "--events=200", "--runs=8", "--seed=1", "--jobs=1", "--no-shrink"]
+    stampede("hunt", *words, "--shard=1/2", "--out=shards/1", node=node, cwd=tmp_path)
+    said = stampede("merge", "shards", "--out=merged", cwd=tmp_path)[1]
+    fill = re.search(r"its own directory: (.*)", said)[1]
+    assert all(word.split("=")[0] in fill for word in conditions), fill
+    values = {"PROGRAM": build, "COMMAND": node, "DIR": "shards/0"}
+    fill = [values.get(word, word) for word in shlex.split(fill)[1:]]
+    stampede(*fill, "--jobs=1", "--no-shrink", cwd=tmp_path)
+    code, said = stampede("merge", "shards", "--out=merged", cwd=tmp_path)
+    assert code == 0, said
+
+
+def test_sabotage_does_not_pass_a_system_that_violates_an_undeclared_guarantee(request, tmp_path):
+    (node,), own, _ = subject(request, tmp_path, "python", False)
+    words = "hunt", node, *own, "--sabotage", "--saboteur=silent", "--runs=20", "--seed=1"
+    code, said = stampede(*words, "--jobs=1")
+    assert code == 4 and "undeclared guarantee finishes-recovery" in said, said
 
 
 @pytest.mark.parametrize("format", ["json", "junit"])

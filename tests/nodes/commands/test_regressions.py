@@ -208,9 +208,9 @@ def test_the_corpus_keeps_a_stale_entry_and_gets_no_short_hunt(lock, tmp_path):
     for command in ["corpus", "list", "corpus"], [*HUNT, "--corpus=corpus"]:
         assert "still fails" in lock(*command, edits=[BUG])[1]  # only with a longer wait
     assert "still fails" not in lock("corpus", "list", "corpus", edits=[BUG, *LATER])[1]
-    for action, expected in ("prune", 4), ("minimize", 2):
+    for action in "prune", "minimize":
         code, said = lock("corpus", action, "corpus", edits=[BUG, *LATER, ("Return", "Free")])
-        assert code == expected and "stale" in said and story.read_text() == text, said
+        assert code == 4 and "stale" in said and story.read_text() == text, said
     story.write_text(text.replace("held-is-taken", "r0-knows"))
     code, said = lock("corpus", "list", "corpus", edits=[BUG, ("held_is_taken", "r0_knows")])
     assert code == 1 and "r0-knows: still fails" in said, said
@@ -306,18 +306,13 @@ def test_a_stall_moves_with_its_instruction(tmp_path):
         assert code == expected and text in said, said
 
 
-def test_the_corpus_knows_that_a_race_needs_a_stall(tmp_path):
+def test_the_corpus_keeps_a_race_whose_function_was_renamed(tmp_path):
     shutil.copytree(ROOT / "tools/bench/regressions/race", tmp_path, dirs_exist_ok=True)
     subprocess.run(["cc", "-DBUG_no_lock", "ids.c", "-o", "ids"], cwd=tmp_path, check=True)
     hunt = ["hunt", "--cluster=cluster.json", "--seed=1", "--jobs=1", "--faults=stall"]
-    hunt += ["--corpus=corpus", "--allow-known", "--shrink-runs=60", "--format=json"]
-    said = stampede(*hunt, "--runs=100", cwd=tmp_path)[1]
-    run = json.loads(said.splitlines()[0])["finding"]["run"]
+    hunt += ["--corpus=corpus", "--shrink-runs=60"]
+    assert stampede(*hunt, "--runs=100", cwd=tmp_path)[0] == 1
     (entry,) = tmp_path.glob("corpus/*/*/entry.json")
-    assert " with stall" in entry.read_text()
-    entry.write_text(entry.read_text().replace(" with stall", ""))  # as an earlier release did
-    code, said = stampede(*hunt, f"--runs={run}..{run + 1}", cwd=tmp_path)
-    assert code == 0 and '"known":true' in said, said
     subprocess.run(["cc", "-DAllocate=Renamed", "ids.c", "-o", "ids"], cwd=tmp_path, check=True)
     code, said = stampede("corpus", "prune", "corpus", "--cluster=cluster.json", cwd=tmp_path)
     assert code == 4 and entry.exists(), said
@@ -378,14 +373,6 @@ def test_deleting_a_planted_defect_is_a_fix(lock, saved):
     assert code == 0 and "'gone' no longer exists" in said, said
 
 
-def test_the_run_of_an_unshrunk_entry_is_known(lock):
-    found = lock(*HUNT, "--no-shrink", "--format=json", edits=[BUG])[1]
-    run = json.loads(re.search(r'^\{"finding".*', found, re.M)[0])["finding"]["run"]
-    hunt = [word.replace("=60", f"={run + 1}") for word in HUNT]
-    hunt += ["--no-shrink", "--corpus=corpus", "--allow-known"]
-    assert [lock(*hunt, edits=[BUG])[0] for _ in range(2)] == [1, 0]
-
-
 def test_saving_overwrites_no_test(lock, saved):
     assert lock("save", saved, "--name", saved.stem, edits=[BUG])[0] == 2
     assert lock("save", saved, edits=[BUG])[0] == 0
@@ -411,7 +398,7 @@ def test_a_fixed_entry_of_the_corpus_hides_no_new_bug(lock, tmp_path, shrinking)
     (story,) = tmp_path.glob("corpus/*/*/story.json")
     text = story.read_text()
     code, said = lock(*hunt, edits=[BUG])
-    assert code == (shrinking == "--no-shrink") and "\n60 runs" in said, said
+    assert code == 1 and "allowed by --allow-known" in said, said
     hunt.remove("--no-faults=duplicate")
     assert lock(*hunt, edits=[OTHER_BUG])[0] == 1
     assert story.read_text() == text and len(list(tmp_path.glob("corpus/*/*/story.json"))) == 2

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Measures findings of planted defects: their size and cost, and how often a corpus errs.
+"""Measures findings of planted defects: their size and cost.
 
-The methods and the results are in tools/bench/README.md and docs/hunt-folder.md. Finished cases
-stay in --work, and are not repeated.
+The method and the results are in tools/bench/README.md. Finished cases stay in --work, and are not
+repeated.
 """
 
 from __future__ import annotations
@@ -12,7 +12,6 @@ import json
 import os
 import shutil
 import statistics
-from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,9 +20,8 @@ from typing import Any
 from process import STUCK, run_timed
 from program import build
 
-# The defects of a pair mostly violate the same invariant, which is the hard case. Tune only on
-# the first half.
-PAIRS = {
+# A protocol and two of its defects. Tune only on the first half.
+DEFECTS = {
     "tuned": [
         ("vsr", "transfer-truncates-log", "longest-log-wins"),
         ("vsr", "primary-keeps-own-log", "counts-acks-per-message"),
@@ -72,36 +70,8 @@ class Case:
         shutil.rmtree(self.folder / "scan")
         return {row["run"]: row["outcome"]["fingerprint"] for row in rows}
 
-    def runs_of(self, defect: str, other: str) -> list[int]:
-        """The runs with both defects that the first alone fails, step for step."""
-        scan = ("--runs", 300, "--keep-going")
-        both = self.failures(f"{defect},{other}", *scan)
-        return sorted(run for run, _ in self.failures(defect, *scan).items() & both.items())
 
-    def stories(self) -> list[Row]:
-        files = sorted(self.folder.glob("found/groups/*/story.json"))
-        return [json.loads(file.read_text()) for file in files]
-
-    def shows(self, defect: str) -> bool:
-        """Whether the steps of some group fail with this defect alone."""
-        strict = self.folder / "strict.json"
-        for story in self.stories():
-            story = {key: story[key] for key in story if key not in ("flexible", "finding")}
-            strict.write_text(json.dumps(story))
-            if self.call(defect, "run", strict) == 0:
-                return True
-        return False
-
-    def is_known(self, defects: str, run: int, known: str | None) -> bool:
-        """Shrinks the run. The corpus has the first finding of the defect `known`."""
-        corpus = self.folder / "corpus"
-        if known:
-            shutil.copytree(self.folder.parent / f"alone.{known}.{SEEDS[0]}/corpus", corpus)
-        words = ("--runs", f"{run}..{run + 1}", "--corpus", corpus, "--allow-known")
-        return self.hunt(defects, "found", *words) != 1
-
-
-def size(case: Case, defect: str, _other: str) -> Row:
+def size(case: Case, defect: str) -> Row:
     """The first finding of a hunt, and the CPU time from its failing run to its report."""
     runs = case.failures(defect, "--runs", 20000)
     if not runs:
@@ -115,32 +85,11 @@ def size(case: Case, defect: str, _other: str) -> Row:
     return {"invariant": violation["invariant"], "steps": steps, "seconds": round(case.seconds, 2)}
 
 
-def alone(case: Case, defect: str, _other: str) -> Row:
-    run = min(case.failures(defect, "--runs", 20000))
-    known = case.is_known(defect, run, defect if case.seed != SEEDS[0] else None)
-    (story,) = case.stories()
-    return {"invariant": story["expect"]["violation"], "known": known}
-
-
-def beside(case: Case, defect: str, other: str) -> Row:
-    """The other defect is known, and this one is new."""
-    runs = case.runs_of(defect, other)
-    if not runs:
-        return {}
-    hidden = case.is_known(f"{defect},{other}", runs[0], other)
-    return {"hidden": hidden, "slipped": not case.shows(defect)}
-
-
 def read_rows(work: Path) -> list[Row]:
     return [json.loads(file.read_text()) for file in sorted(work.glob("*/row.json"))]
 
 
 def summarize(rows: list[Row], baseline: list[Row]) -> None:
-    def count(what: str, values: Iterable[bool]) -> None:
-        listed = list(values)
-        if listed:
-            print(f"  {what}: {sum(listed)} of {len(listed)}")
-
     def alike(row: Row, others: list[Row]) -> list[Row]:
         keys = ("defect", "invariant")
         return [other for other in others if all(other.get(key) == row[key] for key in keys)]
@@ -150,17 +99,10 @@ def summarize(rows: list[Row], baseline: list[Row]) -> None:
         return bool(row["steps"] <= max(1.5 * fewest, fewest + 5))
 
     if sized := [row for row in rows if "steps" in row]:
-        count("small findings", map(is_small, sized))
+        print(f"  small findings: {sum(map(is_small, sized))} of {len(sized)}")
         for key, what in ("steps", "steps"), ("seconds", "CPU seconds"):
             values = [row[key] for row in sized]
             print(f"  {what}: median {statistics.median(values):.2f}, sum {sum(values):.0f}")
-    single = [row for row in rows if "known" in row]
-    first = [row for row in single if row["seed"] == SEEDS[0]]
-    later = [row for row in single if row not in first]
-    count("known bugs called new", (not row["known"] for row in later))
-    count("  with the same invariant", (not row["known"] for row in later if alike(row, first)))
-    count("new bugs called known", (row["hidden"] for row in rows if "hidden" in row))
-    count("shrunk to the other bug", (row["slipped"] for row in rows if "slipped" in row))
 
 
 def main() -> None:
@@ -173,8 +115,7 @@ def main() -> None:
     parser.add_argument(
         "--example", nargs="+", help="PROGRAM DEFECT...: only the sizes of these findings"
     )
-    parser.add_argument("--half", choices=PAIRS)
-    parser.add_argument("--only", choices=("size", "alone", "beside"))
+    parser.add_argument("--half", choices=DEFECTS)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     options = parser.parse_args()
     work = options.work.resolve()
@@ -183,29 +124,24 @@ def main() -> None:
     if not program.exists():
         build(options.build, program)
 
-    def measure(stage: Callable[[Case, str, str], Row], pair: tuple[str, ...], seed: int) -> None:
-        protocol, defect, other = pair
-        folder = work / f"{stage.__name__}.{defect}.{seed}"
-        if (folder / "row.json").exists() or options.only not in (None, stage.__name__):
+    def measure(protocol: str, defect: str, seed: int) -> None:
+        folder = work / f"size.{defect}.{seed}"
+        if (folder / "row.json").exists():
             return
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir()
-        row = stage(Case(program, folder, protocol, seed), defect, other)
+        row = size(Case(program, folder, protocol, seed), defect)
         (folder / "row.json").write_text(json.dumps({"defect": defect, "seed": seed, **row}))
         print(folder.name, row, flush=True)
 
-    for half in ["example"] if options.example else [options.half] if options.half else PAIRS:
+    for half in ["example"] if options.example else [options.half] if options.half else DEFECTS:
         if options.example:
-            each = [("", defect, "") for defect in options.example[1:]]
+            each = [("", defect) for defect in options.example[1:]]
         else:
-            each = PAIRS[half] + [(protocol, b, a) for protocol, a, b in PAIRS[half]]
-        stages: list[tuple[Callable[[Case, str, str], Row], tuple[int, ...]]] = [(size, SEEDS)]
-        if not options.example:
-            stages += [(alone, SEEDS[:1]), (alone, SEEDS[1:]), (beside, SEEDS[1:])]
-        for stage, seeds in stages:
-            with ThreadPoolExecutor(options.jobs) as pool:
-                for job in [pool.submit(measure, stage, p, seed) for p in each for seed in seeds]:
-                    job.result()
+            each = [(protocol, one) for protocol, *defects in DEFECTS[half] for one in defects]
+        with ThreadPoolExecutor(options.jobs) as pool:
+            for job in [pool.submit(measure, *case, seed) for case in each for seed in SEEDS]:
+                job.result()
         print(half)
         rows = [row for row in read_rows(work) if any(row["defect"] in case for case in each)]
         summarize(rows, [row for other in options.baseline for row in read_rows(other)])

@@ -23,8 +23,6 @@
 #include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/folder/resume.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/known/known_findings.h"
-#include "stampede/hunt/known/same_site.h"
 #include "stampede/hunt/process/limits.h"
 #include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/runs/process_hunt.h"
@@ -52,7 +50,6 @@ std::optional<ShrinkLimits> ShrinkLimitsOf(const HuntArguments& options, Baselin
   if (options.no_shrink) return std::nullopt;
   return ShrinkLimits{.time = options.shrink_time,
                       .runs = options.shrink_runs.value_or(ShrinkLimits().runs),
-                      .rules = options.corpus.empty() ? nullptr : internal::NewSameSiteRules,
                       .is_old = RuleForShrinking(baseline, *options.chosen->protocol)};
 }
 
@@ -71,8 +68,8 @@ class OneHunt {
         plan_(options.plan),
         second_(SecondCommand(options.context.typed)),
         standing_caveats_(std::move(standing_caveats)),
-        known_({options.corpus, chosen_.protocol, chosen_.choices.defect,
-                options.allow_known && options.baseline.empty(), RuleForScenarios(baseline)}) {
+        corpus_({options.corpus, chosen_.protocol, chosen_.choices.defect,
+                 options.allow_known && options.baseline.empty(), RuleForScenarios(baseline)}) {
     const std::vector<std::string>& typed = options.context.own_words;
     for (std::size_t i = 1; i < typed.size(); ++i)
       line_typed_ += (i > 1 ? " " : "") + ShellWord(typed[i]);
@@ -113,17 +110,16 @@ class OneHunt {
     recorder.Demand(options_.required, options_.possible_faults);
     recorder.NoteDisabled(chosen_.runs->disabled());
     recorder.SetConditions(Conditions());
-    const auto stories =
-        known_.NewGroups({.driver = chosen_.protocol,
-                          .runs = chosen_.runs.get(),
-                          .options = reporter_.options(),
-                          .limits = options_.children.limits(),
-                          .folder = folder_.get(),
-                          .in_process = executor_.in_process(),
-                          .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
-                                      ? kMostReported
-                                      : ~std::size_t{0}});
-    auto hunted = MakeRuns(recorder, *stories);
+    FindingGroups stories({.driver = chosen_.protocol,
+                           .runs = chosen_.runs.get(),
+                           .options = reporter_.options(),
+                           .limits = options_.children.limits(),
+                           .folder = folder_.get(),
+                           .in_process = executor_.in_process(),
+                           .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
+                                       ? kMostReported
+                                       : ~std::size_t{0}});
+    auto hunted = MakeRuns(recorder, stories);
     if (!hunted.ok()) return ReportFailure(hunted.status());
     HuntResult& result = *hunted;
     // With a baseline, a finding in doubt from before a resume must not hide a later one.
@@ -132,11 +128,11 @@ class OneHunt {
     line_.Clear();
     if (baseline_ != nullptr) baseline_caveats_ = baseline_->Caveats();
     if (!options_.history.empty()) Note(WriteHistoryOf(result));
-    auto groups = ReportFindings(result, *stories, recorder);
+    auto groups = ReportFindings(result, stories, recorder);
     if (!groups.ok()) {
-      LogError(std::string(groups.status().message()));
-      failed_.push_back({absl::IsInternal(groups.status()) ? kNondeterminism : kBadInput, "report",
-                         std::string(groups.status().message())});
+      const absl::Status& status = groups.status();
+      failed_.push_back({absl::IsInternal(status) ? ReportFailure(status) : RefuseInput(status),
+                         "report", std::string(status.message())});
     } else if (!ListenForInterrupts().load() && IsDefectNeedless(*groups)) {
       findings_without_defect_ = result.findings.size() + result.extra.size();
     }
@@ -178,7 +174,7 @@ class OneHunt {
     // With another scenario, run seeds mean other runs, just as with another build.
     if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
     // And another baseline would have excused other runs.
-    if (baseline_ != nullptr) request.node_build += "baseline-" + baseline_->id();
+    if (baseline_ != nullptr) request.node_build += kBaselineInBuild + baseline_->id();
     request.hunt = Description();
     auto folder = OpenForPlan(std::move(request), plan_);
     if (!folder.ok()) return folder.status();
@@ -192,45 +188,29 @@ class OneHunt {
 
   // Logs an error, such as a failed write, and records it for the exit code. The hunt continues.
   void Note(const absl::Status& status) {
-    if (status.ok()) return;
-    LogError(std::string(status.message()));
-    failed_.push_back({kBadInput, "files", std::string(status.message())});
+    if (!status.ok())
+      failed_.push_back({RefuseInput(status), "files", std::string(status.message())});
   }
 
   // Runs the corpus entries, the findings of earlier hunts, before any new run.
   absl::Status RunCorpus() {
     const absl::Status status =
-        known_.Run(options_.children.limits(), ListenForInterrupts(),
-                   [this](const CorpusVerdict& verdict) { ShowKnown(verdict); });
-    if (!known_.unwritten().ok()) LogInfo(std::string(known_.unwritten().message()));
-    if (status.ok() && known_.Stop(plan_) && options_.human()) {
-      std::cout << "A known finding fails, so the hunt stops. Use --keep-going or --allow-known to "
-                   "continue.\n";
-    }
+        corpus_.Run(options_.children.limits(), ListenForInterrupts(),
+                    [this](const CorpusVerdict& verdict) { ShowEntry(verdict); });
+    if (!corpus_.unwritten().ok()) LogInfo(std::string(corpus_.unwritten().message()));
+    if (!corpus_.ends_hunt() || plan_.keep_going) return status;
+    plan_.runs = 0;
+    if (options_.human())
+      std::cout << "A corpus entry fails, so the hunt stops. Use --keep-going to continue.\n";
     return status;
   }
 
-  void ShowKnown(const CorpusVerdict& verdict) {
-    if (!verdict.error.empty()) {
-      LogError(verdict.entry.id + ": " + verdict.error);
-      unusable_entries_.push_back({kBadInput,
-                                   "files",
-                                   "Corpus entry " + ShowVerdict(verdict),
-                                   {},
-                                   "a corpus entry cannot be run"});
-    } else if (!verdict.is_conclusive() && !StillFails(verdict)) {
-      const bool may_be_open = !verdict.stale.empty() && verdict.entry.fixed.empty();
-      unusable_entries_.push_back(
-          {may_be_open ? kUndecided : kNothingFound,
-           "stale " + verdict.entry.id,
-           "Corpus entry " + ShowVerdict(verdict),
-           {},
-           verdict.stale.empty() ? "a corpus entry may not be fixed" : "a corpus entry is stale"});
-    }
+  void ShowEntry(const CorpusVerdict& verdict) {
+    if (!verdict.error.empty()) LogError(verdict.entry.id + ": " + verdict.error);
     if (options_.human()) {
-      const bool bad = StillFails(verdict) && !verdict.is_old;
+      const bool bad = verdict.has_violation() && !verdict.is_old;
       std::cout << "Corpus entry "
-                << Colored(bad || !verdict.is_conclusive() ? style_.red : style_.green,
+                << Colored(verdict.is_fixed() || verdict.is_old ? style_.green : style_.red,
                            ShowVerdict(verdict), style_)
                 << "\n";
       if (bad) {
@@ -284,10 +264,14 @@ class OneHunt {
     const auto on_judging = [&] {
       line_.Update([](auto) { return std::string("Comparing failures with the baseline"); });
     };
+    const auto began = std::chrono::steady_clock::now();
     auto hunted =
         baseline_ == nullptr
             ? make_runs(plan_, progress)
             : baseline_->Hunt({*chosen_.runs, plan_, rows_, make_runs, progress, on_judging});
+    constexpr std::chrono::milliseconds kRounding{100};  // a baseline hunt adds up its rounds
+    had_time_left_ = plan_.time.has_value() &&
+                     std::chrono::steady_clock::now() - began + kRounding < *plan_.time;
     recorder.SetConditions(Conditions());
     if (hunted.ok() && !second_.ok()) {
       hunted->repetitions.no_second_process = std::string(second_.status().message());
@@ -346,15 +330,13 @@ class OneHunt {
       result.nondeterministic.push_back(found);
       recorder.OnNondeterminism(found);
     }
-    known_.PutNewFirst(finished->groups);
     std::vector<HuntGroup> groups;
     for (FindingGroups::Group& group : finished->groups) {
-      const bool known = known_.Knows(group.id);
       // An entry that the baseline passes fails the next hunt, as if it were known to be new.
       const bool is_doubtful = std::ranges::any_of(rows_, [&](const FailureRow& row) {
         return group.report.run.has_value() && row.doubtful.contains(*group.report.run);
       });
-      if (!is_doubtful) Note(known_.Add(group, *chosen_.runs, executor_));
+      if (!is_doubtful) Note(corpus_.Add(group.report, *chosen_.runs, executor_));
       auto first = baseline_ == nullptr ? Baseline::FirstDifference()
                                         : baseline_->FirstDifferenceIn(group.report);
       for (const FailureRow& row : rows_) {
@@ -365,25 +347,11 @@ class OneHunt {
           first.lines.push_back("  " + line);
       }
       if (options_.human()) {
-        std::cout << "\n"
-                  << (known ? "Known, as " + group.id + " of the corpus" +
-                                  (IsKnownByPlace(*group.report.outcome.violation)
-                                       ? ""
-                                       : " (probably: it fails in the same way)") +
-                                  ":\n"
-                            : "")
-                  << reporter_.Show(group.report, options_.whole_findings);
+        std::cout << "\n" << reporter_.Show(group.report, options_.whole_findings);
         if (!first.lines.empty()) std::cout << "\n" << absl::StrJoin(first.lines, "\n") << "\n";
-        if (options_.allow_known && options_.baseline.empty() && !known &&
-            !group.report.needs.has_value() && !IsKnownByPlace(*group.report.outcome.violation))
-          std::cout
-              << "Only a fully shrunk finding can be matched with the corpus, so runs that are not "
-                 "in it count as new. Raise --shrink-runs, and do not use --shrink-for or "
-                 "--no-shrink.\n";
       } else if (options_.format == "json") {
         Json json = FindingToJson(group.report);
         json["group"] = group.id;
-        json["known"] = known;
         if (!first.json.is_null()) json["first_difference"] = first.json;
         std::cout << JsonLine(Json{{"finding", json}}) << "\n";
       }
@@ -391,7 +359,6 @@ class OneHunt {
       reported.group = Record(group.report);
       reported.group.replay_command = group.report.replay_command;
       reported.count = group.runs.size();
-      reported.is_allowed = known_.Allows(group);
       reported.first_difference = first.lines;
       reported.report = std::move(group.report);
     }
@@ -424,9 +391,8 @@ class OneHunt {
     if (!chosen.ok()) return chosen.status();
     const auto made = executor_.MakeRun(*chosen->runs, note.run_seed);
     if (!made.ok() || !made->outcome.violation.has_value()) return made.status();
-    std::optional<ShrinkLimits> limits = ShrinkLimitsOf(options_, nullptr);
-    if (limits.has_value()) limits->rules = nullptr;
-    const FindingReporter reporter(program_, *chosen, options_.children, limits);
+    const FindingReporter reporter(program_, *chosen, options_.children,
+                                   ShrinkLimitsOf(options_, nullptr));
     const std::string folder =
         folder_ == nullptr ? "" : options_.out + "/undeclared/" + note.subject;
     auto report = reporter.Report({0, made->outcome}, folder);
@@ -452,12 +418,11 @@ class OneHunt {
           [] { return ListenForInterrupts().load(); });
     }
     const internal::Verdict verdict =
-        internal::VerdictOn(summary, reporter_.options().replay_command,
-                            options_.exit_zero && !options_.expect_finding);
+        internal::VerdictOn(summary, reporter_.options().replay_command, options_.exit_zero);
     for (const internal::RunNote& note :
          summary.state.counts.notes.Of(internal::CaveatKind::kUndeclaredViolation)) {
       // A finding that fails the hunt must not be pushed off the screen.
-      if (verdict.code == kViolationFound || ListenForInterrupts().load()) break;
+      if ((summary.violations() > 0 && !verdict.passed()) || ListenForInterrupts().load()) break;
       if (const absl::Status status = ReportUndeclared(note); !status.ok())
         LogError(note.subject + ": " + std::string(status.message()));
     }
@@ -477,7 +442,7 @@ class OneHunt {
     output.more_keys["without_effect"] = chosen_.idle.notes;
     PrintSummary(summary, verdict, output);
     if (folder_ != nullptr && options_.human() &&
-        std::ranges::count(verdict.caveats, kWasInterrupted, &internal::Caveat::code) > 0) {
+        std::ranges::any_of(verdict.caveats, IsOfMissingRuns)) {
       std::cout << "To resume: " << program_.Typed(line_typed_)
                 << (options_.resume ? "" : " --resume") << "\n";
     }
@@ -490,13 +455,15 @@ class OneHunt {
         .allow_undecided = options_.allow_undecided,
         .has_fewer_faults = !chosen_.runs->SpecOf(0).settings.faults.off.empty(),
         .is_shard = options_.shard.has_value(),
+        .was_interrupted = ListenForInterrupts().load(),
         .has_time_limit = plan_.time.has_value(),
-        .corpus = known_.results(),
+        .corpus = corpus_.results(),
         .expects_finding = options_.expect_finding,
         .findings_without_defect = findings_without_defect_,
         .rows = rows_,
-        .faults_off = faults_off_};
-    for (const auto* more : {&failed_, &unusable_entries_, &needless_, &baseline_caveats_})
+        .faults_off = faults_off_,
+        .had_time_left = had_time_left_};
+    for (const auto* more : {&failed_, &corpus_.caveats(), &needless_, &baseline_caveats_})
       conditions.caveats.insert(conditions.caveats.end(), more->begin(), more->end());
     return conditions;
   }
@@ -522,8 +489,8 @@ class OneHunt {
   std::uint64_t findings_without_defect_ = 0;  // see HuntConditions
   std::vector<internal::Caveat> baseline_caveats_;
   std::vector<FailureRow> rows_;
-  KnownFindings known_;
-  std::vector<internal::Caveat> unusable_entries_;  // of the corpus
+  HuntCorpus corpus_;
+  bool had_time_left_ = false;  // see HuntConditions
 };
 
 }  // namespace

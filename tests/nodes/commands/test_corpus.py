@@ -1,0 +1,134 @@
+"""A corpus excuses only its own entries, and forgets only those that pass."""
+
+import json
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import pytest
+
+from conftest import stampede
+
+NODE = shlex.join([sys.executable, "-B", "node.py"])
+# r0 sends each node one Grant and one Spend. With the bug, a Spend that comes alone overdraws.
+CREDIT = """
+import os, time, stampede
+EDITS = os.environ["EDITS"].split()
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.credit = 0
+        if "slow" in EDITS:
+            open("started", "w").close()
+            time.sleep(3)
+        if "undeclared" in EDITS:
+            self.env.report(leading=True, term=1)
+        if self.env.id == 0:
+            self.env.broadcast("Grant")
+            self.env.broadcast("Spend")
+
+    def on_message(self, message):
+        assert "throws" not in EDITS
+        if message.type == "Grant":
+            self.credit += 1
+        elif self.credit > 0 or "bug" in EDITS:
+            self.credit -= 1
+
+def solvent(nodes):
+    if any(node.credit < 0 for node in nodes.values()):
+        return stampede.Violation("overdrawn", "debt")
+
+stampede.serve(Node, name="t", messages=["Grant", "Spend"], invariants=[solvent],
+               faults=stampede.Faults(crashes=0, restarts=False))
+"""
+HUNT = "hunt", "--replicas=2", "--jobs=1", "--corpus=corpus", "--shrink-runs=20"
+COMMANDS = {
+    "list": ("corpus", "list", "corpus"),
+    "prune": ("corpus", "prune", "corpus"),
+    "minimize": ("corpus", "minimize", "corpus", "--shrink-runs=20"),
+    "hunt": (*HUNT, "--runs=0", "--allow-known"),
+}
+
+
+def call(folder, *words, edits=""):
+    return stampede(*words, node=NODE, cwd=folder, env={"EDITS": edits})
+
+
+def files(folder):
+    return {file: file.read_bytes() for file in folder.glob("corpus/*/*/*")}
+
+
+@pytest.fixture(scope="module")
+def original(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("corpus")
+    (folder / "node.py").write_text(CREDIT)
+    code, said = call(folder, *HUNT, "--seed=1", "--runs=40", "--out=found", edits="bug")
+    assert code == 1, said
+    return folder
+
+
+@pytest.fixture
+def project(original, tmp_path):
+    """A directory whose corpus has one entry, with a trace."""
+    return shutil.copytree(original, tmp_path / "project")
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_allow_known_excuses_the_entry_and_no_random_run(project, seed):
+    before = files(project)
+    hunt = *HUNT, "--allow-known", f"--seed={seed}", "--runs=40"
+    assert call(project, *hunt, "--faults=none", "--latency=1ms", edits="bug")[0] == 0
+    code, said = call(project, *hunt, "--keep-going", edits="bug")
+    assert code == 1 and "--baseline" in said, said
+    assert files(project) == before, "a group has one entry while its bug is open"
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize(
+    ("edits", "codes", "text"),
+    [
+        ("undeclared", (4, 4, 4, 4), "is undecided. The guarantee"),
+        ("throws", (1, 0, 0, 1), "now violates"),
+        ("torn-trace", (4, 4, 4, 4), "cannot be replayed"),
+    ],
+)
+def test_an_entry_that_does_not_pass_stays_as_it_is(project, command, edits, codes, text):
+    if edits == "torn-trace":
+        (trace,) = project.glob("corpus/*/*/*.zst")
+        trace.write_bytes(trace.read_bytes()[:40])
+    before = files(project)
+    code, said = call(project, *COMMANDS[command], edits=edits)
+    assert code == dict(zip(COMMANDS, codes))[command] and text in said, said
+    assert files(project) == before
+
+
+def test_an_entry_whose_trace_still_fails_is_not_fixed(project):
+    (story,) = project.glob("corpus/*/*/story.json")
+    harmless = {"protocol": "t", "cluster": {"replicas": 1, "clients": 0}, "expect": "pass"}
+    story.write_text(json.dumps(harmless | {"steps": [{"run": "1ms"}]}))
+    before = files(project)
+    for words in COMMANDS.values():
+        assert "still fails" in call(project, *words, edits="bug")[1]
+    assert files(project) == before
+
+
+def test_an_entry_that_passes_is_marked_and_then_pruned(project):
+    (entry,) = project.glob("corpus/*/*/entry.json")
+    assert call(project, *COMMANDS["hunt"])[0] == 0 and json.loads(entry.read_text())["fixed"]
+    assert call(project, *COMMANDS["hunt"], edits="undeclared")[0] == 4
+    assert call(project, *COMMANDS["prune"])[0] == 0 and not files(project)
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_an_interrupt_during_the_last_entry_is_no_pass(project, command):
+    before = files(project)
+    words = [os.environ["STAMPEDE"], *COMMANDS[command], "--node", NODE]
+    with subprocess.Popen(words, cwd=project, env={**os.environ, "EDITS": "slow"}) as process:
+        while process.poll() is None and not (project / "started").exists():
+            time.sleep(0.01)
+        process.send_signal(signal.SIGINT)
+    assert process.returncode == 130 and files(project) == before
