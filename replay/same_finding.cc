@@ -14,9 +14,6 @@
 namespace stampede {
 namespace {
 
-// That of the node protocol.
-constexpr std::string_view kNameOfException = "exception";
-
 bool IsDigitChar(char letter) {
   return absl::ascii_isdigit(static_cast<unsigned char>(letter));
 }
@@ -84,10 +81,6 @@ std::string NameOfKind(const Violation& violation) {
   return IsClaim(violation) ? WithoutData(violation.invariant) : violation.invariant;
 }
 
-std::string FailureOf(const Violation& violation) {
-  return SignatureOf(violation) + (IsKnownByPlace(violation) ? "" : " in " + violation.handler);
-}
-
 std::string HeadlineOf(const Violation& violation) {
   return IsClaim(violation) ? violation.summary : violation.invariant + ": " + violation.summary;
 }
@@ -105,11 +98,6 @@ std::string SignatureOf(const Violation& violation) {
   // The words before the location say how the process ended.
   return head + internal::WithoutData(summary.substr(0, summary.rfind(' ', at) + 1)) +
          std::string(location);
-}
-
-bool IsKnownByPlace(const Violation& violation) {
-  return IsFatal(violation.invariant) ||
-         (violation.invariant == kNameOfException && !internal::LocationOf(violation).empty());
 }
 
 std::string GroupId(const std::string& signature) {

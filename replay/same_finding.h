@@ -20,10 +20,6 @@ namespace stampede {
 // kind, it has the summary without its data: quoted strings, and words with a digit.
 std::string SignatureOf(const Violation& violation);
 
-// Whether SignatureOf() says all: the violation ends its process, or is an exception with a place.
-// Which step has led there does not matter.
-bool IsKnownByPlace(const Violation& violation);
-
 // Twelve hexadecimal digits that name the group of `signature`.
 std::string GroupId(const std::string& signature);
 
@@ -38,8 +34,6 @@ std::string_view LocationOf(const Violation& violation);
 bool IsClaim(const Violation& violation);
 // The invariant's name. A claim may hold data, which differ between runs with one bug.
 std::string NameOfKind(const Violation& violation);
-// The signature and the handler. A corpus has a run of each shrunk, and keeps it while shrinking.
-std::string FailureOf(const Violation& violation);
 // The invariant and the summary in one line.
 std::string HeadlineOf(const Violation& violation);
 

@@ -47,11 +47,9 @@ TEST(Signature, WithAKindDoesNotDependOnTheWords) {
 TEST(Signature, OfAnExceptionIsItsKindAndIgnoresItsStack) {
   Violation thrown = Saying("exception", "r0 threw KeyError: 'red'", {"/app/a.py:9 in f: g()"});
   EXPECT_EQ(SignatureOf(thrown), "exception: r# threw KeyError: #");
-  EXPECT_FALSE(IsKnownByPlace(thrown));
   thrown.kind = "KeyError: at disk.py:3 in load";
   EXPECT_EQ(SignatureOf(thrown), "exception: KeyError: at disk.py:3 in load");
   EXPECT_EQ(internal::LocationOf(thrown), "disk.py:3 in load");
-  EXPECT_TRUE(IsKnownByPlace(thrown));
   thrown.kind = "at most one leader";
   EXPECT_EQ(internal::LocationOf(thrown), "");
 }

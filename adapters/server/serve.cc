@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/internal/inherited_state.h"
 #include "stampede/core/json.h"
 #include "stampede/node/any_server.h"
 
@@ -48,6 +49,7 @@ class ShellServer final : public AnyServer {
 }  // namespace
 
 int ServeHost(int argc, const char* const* argv, std::unique_ptr<AnyHost> host) {
+  ResetInheritedState();  // or its messages could end up in its log
   ServerOptions options;
   std::vector<std::string> operations;
   Duration timeout = Seconds(10);

@@ -31,7 +31,7 @@ std::vector<const char*> whole_command = {
 [[noreturn]] void HandOver() {
   execv("/bin/sh", const_cast<char* const*>(whole_command.data()));
   std::perror("/bin/sh");
-  std::_Exit(kBadInput);
+  std::_Exit(internal::kBadInput);
 }
 
 bool IsOfOtherProtocol(const std::string& file) {

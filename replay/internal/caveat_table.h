@@ -6,6 +6,7 @@
 #include <functional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -30,6 +31,14 @@ struct Caveat {
 // `values` replace $0, $1 and so on in the row of that kind.
 Caveat MakeCaveat(CaveatKind kind, const std::vector<std::string>& values = {},
                   std::vector<std::string> advice = {});
+
+// Caveats without a row: one that lets the work pass, and one about an input or output that failed.
+inline Caveat HarmlessCaveat(std::string name, std::string text) {
+  return {kNothingFound, std::move(name), std::move(text)};
+}
+inline Caveat ErrorCaveat(std::string name, std::string text) {
+  return {kBadInput, std::move(name), std::move(text)};
+}
 
 // The command that replays a run. The function may be empty.
 using CommandOfSeed = std::function<std::string(std::uint64_t run_seed)>;

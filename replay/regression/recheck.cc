@@ -294,13 +294,15 @@ class Rechecker {
       return false;
     }
     const Violation& violation = *run->result.run.violation;
-    if (is_old_ && is_saved() && !expects_violation() && is_old_(protocol_, other, violation)) {
+    const std::string kind = NameOfKind(violation);
+    const bool is_other = expects_violation() ? !Disagreement(scenario_.expect, run->result).empty()
+                                              : !wanted_.empty() && kind != wanted_;
+    if (is_old_ && is_saved() && (is_other || !expects_violation()) &&
+        is_old_(protocol_, other, violation)) {
       ++rechecked_.old[SignatureOf(violation)];
       return false;
     }
-    const std::string kind = NameOfKind(violation);
-    if (expects_violation() ? !Disagreement(scenario_.expect, run->result).empty()
-                            : !wanted_.empty() && kind != wanted_) {
+    if (is_other) {
       rechecked_.others.emplace(kind, name);
       return false;
     }
@@ -588,8 +590,8 @@ Evidence EvidenceOf(const Rechecked& rechecked,
   };
   for (const auto& [violation, run] : rechecked.others) {
     add({.name = "another violation",
-         .text = "A run of the search violates " + violation +
-                 ". That is another bug, or the same one in another form."},
+         .text = absl::StrCat("A run of the search violates ", violation, " (", run,
+                              "). That is another bug, or the same one in another form.")},
         run);
   }
   for (const Caveat& caveat : rechecked.doubts) add(caveat, rechecked.doubtful_run);

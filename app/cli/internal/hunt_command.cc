@@ -227,7 +227,7 @@ int RunHunt(const HuntArguments& options) {
   LetChildrenPrintToError(!options.human());
   if (options.serve_repetitions) {
     ServeRepetitions(*options.chosen->runs, STDIN_FILENO, STDOUT_FILENO);
-    return kNothingFound;
+    return kDone;
   }
   if (options.sabotage) {
     return ShowSabotageAudit(*options.chosen, options.plan, options.children.executor(),

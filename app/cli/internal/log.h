@@ -12,15 +12,6 @@
 
 namespace stampede {
 
-using internal::FirstOf;
-using internal::kBadInput;
-using internal::kNeverReached;
-using internal::kNondeterminism;
-using internal::kNothingFound;
-using internal::kUndecided;
-using internal::kViolationFound;
-using internal::kWasInterrupted;
-
 // The exit code of work that judges something. See replay/internal/verdict.h.
 inline int ExitCodeOf(internal::Evidence evidence) {
   return internal::Decide(std::move(evidence)).code;

@@ -93,19 +93,8 @@ void NoteUndecided(const std::string& why, CorpusVerdict& verdict) {
 void NoteRun(const RunOutcome& run, CorpusVerdict& verdict) {
   if (run.violation.has_value()) return NoteViolation(*run.violation, verdict);
   for (const internal::Caveat& caveat : internal::Decide(internal::EvidenceOf(run)).caveats) {
-    if (caveat.code != internal::kNothingFound) NoteUndecided(caveat.text, verdict);
+    if (!caveat.is_harmless()) NoteUndecided(caveat.text, verdict);
   }
-}
-
-// Whether a baseline has the failure of this run of the scenario's search too.
-bool IsOldInSearch(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                   const std::string& run, const internal::IsOldFailure& is_old) {
-  const auto choice = internal::ParseSearchChoice(run);
-  if (!is_old || !choice.ok()) return false;
-  const auto other = internal::RunOfSearch(protocol, scenario, *choice);
-  const auto result = other.ok() ? protocol.RunScenario(*other, false, {}) : other.status();
-  return result.ok() && result->run.violation.has_value() &&
-         is_old(protocol, *other, *result->run.violation);
 }
 
 // There is no short hunt, which could find another bug.
@@ -115,7 +104,7 @@ absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const Proto
   const auto first = internal::RunAttempt(protocol, scenario);
   if (!first.ok()) return first.status();
   const internal::Rechecked rechecked =
-      internal::Recheck(protocol, scenario, *first, internal::SearchChoice::Depth::kNear);
+      internal::Recheck(protocol, scenario, *first, internal::SearchChoice::Depth::kNear, is_old);
   const auto result = rechecked.failing.has_value()
                           ? protocol.RunScenario(*rechecked.failing, false, {})
                           : first->result;
@@ -131,11 +120,8 @@ absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const Proto
   }
   if (rechecked.failing.has_value()) NoteUndecided("A failing run did not repeat.", verdict);
   if (!result->stuck.empty()) NoteUndecided("A step failed: " + result->stuck + ".", verdict);
-  for (const internal::Caveat& caveat : internal::CaveatsOfUndeclared(rechecked.undeclared))
-    NoteUndecided(caveat.text, verdict);
-  for (const auto& [violation, run] : rechecked.others) {
-    if (!IsOldInSearch(protocol, scenario, run, is_old))
-      NoteUndecided("With --search " + run + ", its scenario violates " + violation + ".", verdict);
+  for (const internal::Caveat& caveat : EvidenceOf(rechecked).caveats) {
+    if (caveat.kind != internal::CaveatKind::kStale) NoteUndecided(caveat.text, verdict);
   }
   return verdict;
 }

@@ -543,21 +543,6 @@ Verdict VerdictOn(const HuntSummary& summary, const CommandOfSeed& replay_comman
   return Decide(std::move(evidence));
 }
 
-Evidence EvidenceOf(std::span<const ScenarioFileResult> results) {
-  Evidence evidence;
-  for (const ScenarioFileResult& result : results) {
-    ++evidence.checked;
-    if (!result.error.empty()) {
-      evidence.caveats.push_back({kBadInput, result.file, result.error});
-    } else if (result.undecided) {
-      evidence.caveats.push_back({kUndecided, result.file, result.failure});
-    } else if (!result.failure.empty()) {
-      ++evidence.violations;
-    }
-  }
-  return evidence;
-}
-
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases) {
   for (const Caveat& caveat : verdict.caveats) {
     JunitCase& test = cases.emplace_back(JunitCase{group, caveat.name, 0, "", caveat.advice});

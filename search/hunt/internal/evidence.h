@@ -8,7 +8,6 @@
 
 #include "stampede/core/json.h"
 #include "stampede/hunt/files/junit.h"
-#include "stampede/hunt/findings/scenario_files.h"
 #include "stampede/hunt/folder/summary.h"
 #include "stampede/replay/internal/verdict.h"
 
@@ -22,8 +21,6 @@ Verdict VerdictOn(const HuntSummary& summary, const CommandOfSeed& replay_comman
 
 // Lines with the counts and experiments behind the row's status.
 std::vector<std::string> ShowEvidence(const FailureRow& row);
-
-Evidence EvidenceOf(std::span<const ScenarioFileResult> results);
 
 // A case for each caveat: it fails if the caveat calls for an exit code, and is skipped otherwise.
 void AddCases(const Verdict& verdict, const std::string& group, std::vector<JunitCase>& cases);

@@ -55,16 +55,16 @@ class BaselineProcess final : public Baseline {
   std::vector<internal::Caveat> Caveats() const override {
     std::vector<internal::Caveat> caveats;
     if (old_.has_reduced()) {
-      caveats.push_back(
-          {kNothingFound, "reduced failures",
-           "Some failures show on the baseline only after reducing, which can slip from a new bug "
-           "to an old one."});
+      caveats.push_back(internal::HarmlessCaveat(
+          "reduced failures",
+          "Some failures show on the baseline only after reducing, which can slip from a new bug "
+          "to an old one."));
     }
     if (!old_.error().ok()) {
-      caveats.push_back(
-          {kBadInput, "baseline",
-           "The baseline failed, so old failures may have counted as new: " +
-               Replaced(std::string(old_.error().message()), {{"\n  |", ";"}, {"\n", ". "}})});
+      caveats.push_back(internal::ErrorCaveat(
+          "baseline",
+          "The baseline failed, so old failures may have counted as new: " +
+              Replaced(std::string(old_.error().message()), {{"\n  |", ";"}, {"\n", ". "}})));
     }
     return caveats;
   }

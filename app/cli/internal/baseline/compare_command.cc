@@ -283,7 +283,7 @@ int RunCompare(const CompareOptions& options) {
   if (!options.serves) return OneComparison(options).Run();
   internal::ServeBuild(ThisBuild(options.context, options.choices.defect(), options.children),
                        STDIN_FILENO, STDOUT_FILENO);
-  return kNothingFound;
+  return kDone;
 }
 
 }  // namespace

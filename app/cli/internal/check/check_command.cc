@@ -225,9 +225,11 @@ CommandWork CheckCommand(Subcommand& command, const CommandContext& context) {
       .Add("--output", options->output,
            "How to print the result, whatever --format says; json has one line for each file")
       .OneOf({"text", "json"});
-  command.Add("--convert", options->convert,
-              "Write the history to this file in Stampede's own format, and give no verdict. Warns "
-              "if a guess would decide it");
+  command
+      .Add("--convert", options->convert,
+           "Write the history to this file in Stampede's own format, and give no verdict. Warns "
+           "if a guess would decide it")
+      .IsOutput();
   if (own_type == nullptr) {
     command
         .Add("--consistency", options->consistency,
