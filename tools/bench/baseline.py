@@ -140,6 +140,16 @@ def colors(trials: list[tuple[str, Trial]]) -> None:
             print(f"{text}: exit {hunt['exit_code']} in {seconds:.1f} s. {rows}", flush=True)
     for (kind, name), counts in sorted(codes.items()):
         print(f"{kind}, {name}: exit codes 0, 4 and 1: {counts[0]}, {counts[4]}, {counts[1]}")
+    # The pull-request job passes only with exit code 0.
+    bugs_pass, harmless_fail = collections.Counter[bool](), collections.Counter[bool]()
+    for (kind, name), counts in codes.items():
+        for code in counts.elements() if name == "all" else ():
+            if kind.startswith("bug"):
+                bugs_pass[code == 0] += 1
+            elif kind == "harmless":
+                harmless_fail[code != 0] += 1
+    print(f"new bugs that pass: {bugs_pass[True]} of {bugs_pass.total()}")
+    print(f"harmless edits that fail: {harmless_fail[True]} of {harmless_fail.total()}")
     for name, ratios in costs.items():
         print(f"cost, {name}: median {statistics.median(ratios):.1f}, maximum {max(ratios):.1f}")
 
