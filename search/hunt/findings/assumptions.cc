@@ -165,7 +165,7 @@ class Experiments {
 
   // The crashes go too. If they lasted, the run might pass only because it promises nothing.
   bool NeedsRestarts() const {
-    if (!HasCause(failing_, "restart", protocol_)) return false;
+    if (WithoutCause(failing_, "restart", protocol_) == failing_) return false;
     Scenario changed = failing_;
     std::erase_if(changed.steps, [](const scenario::Step& step) {
       if (const auto* crash = std::get_if<scenario::Crash>(&step.action))

@@ -102,7 +102,7 @@ def test_an_entry_that_does_not_pass_stays_as_it_is(project, command, edits, cod
         trace.write_bytes(trace.read_bytes()[:40])
     before = files(project)
     code, said = call(project, *COMMANDS[command], edits=edits)
-    assert code == dict(zip(COMMANDS, codes))[command] and text in said, said
+    assert code == dict(zip(COMMANDS, codes, strict=True))[command] and text in said, said
     assert files(project) == before
 
 
