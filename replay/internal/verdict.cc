@@ -111,7 +111,7 @@ Result Verdict::result() const {
     case kNondeterminism: return Result::kFails;
     case kBadInput:
     case kWasInterrupted: return Result::kNotRun;
-    default: return Result::kUndecided;
+    default: return Result::kIsUndecided;
   }
 }
 

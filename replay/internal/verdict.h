@@ -42,7 +42,7 @@ struct Evidence {
   void Add(Evidence more);
 };
 
-enum class Result : std::uint8_t { kFails, kPasses, kUndecided, kNotRun };
+enum class Result : std::uint8_t { kFails, kPasses, kIsUndecided, kNotRun };
 constexpr auto EnumNames(Result) {
   return Names("fails", "passes", "undecided", "not-run");
 }
