@@ -9,8 +9,8 @@
 
 namespace stampede::internal {
 
-std::optional<Survey> SurveyOf(std::string_view text, ReadOptions options) {
-  Survey survey;
+std::optional<FileSurvey> SurveyOf(std::string_view text, ReadOptions options) {
+  FileSurvey survey;
   const auto begin = [&survey](const InitialValue&) { survey = {}; };
   const auto take = [&survey](const Record& record, PassedOver&) {
     if (record.nemesis) return absl::OkStatus();

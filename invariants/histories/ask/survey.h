@@ -12,7 +12,7 @@
 
 namespace stampede::internal {
 
-struct Survey {
+struct FileSurvey {
   HistoryFormat format = HistoryFormat::kJsonLines;
   std::set<std::string> clients = {};
   bool has_times = false;
@@ -21,7 +21,7 @@ struct Survey {
 };
 
 // Unset if `text` cannot be read as a history.
-std::optional<Survey> SurveyOf(std::string_view text, ReadOptions options);
+std::optional<FileSurvey> SurveyOf(std::string_view text, ReadOptions options);
 
 // Whether `text` is a history with unknown columns, or with a damaged first line.
 bool ResemblesHistory(std::string_view text, const ReadOptions& options);

@@ -8,10 +8,10 @@
 #include <optional>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "stampede/core/internal/plain_text.h"
 #include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/survey.h"
-#include "stampede/histories/read/defaults.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/compression.h"
 
@@ -30,7 +30,8 @@ bool IsOfEtcdReport(const fs::path& file) {
          file.parent_path().filename().string().starts_with("client-");
 }
 
-std::optional<internal::Survey> SurveyHistory(const std::string& file, const ReadOptions& options) {
+std::optional<internal::FileSurvey> SurveyHistory(const std::string& file,
+                                                  const ReadOptions& options) {
   const auto text = ReadFile(file);
   return text.ok() ? internal::SurveyOf(*text, options) : std::nullopt;
 }
@@ -70,13 +71,17 @@ enum class FileInFolder : std::uint8_t { kHistory, kUnreadableHistory, kOther };
 
 FileInFolder ClassifyFile(const std::string& file, const ReadOptions& options) {
   using enum FileInFolder;
-  const std::string name = NameOf(file);
+  const std::string name = absl::AsciiStrToLower(NameOf(file));
+  const auto ends_with = [&name](std::initializer_list<std::string_view> ends) {
+    return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
+  };
   // These may quote a history.
-  if (Matches("results.edn|test.edn|watch.json|readme*|*.md|*.rst|*.html|*.svg", name))
+  if (name == "results.edn" || name == "test.edn" || name == "watch.json" ||
+      name.starts_with("readme") || ends_with({".md", ".rst", ".html", ".svg"}))
     return kOther;
-  const bool is_data = Matches("*.jsonl|*.json|*.edn|*.csv", name);
+  const bool is_data = ends_with({".jsonl", ".json", ".edn", ".csv"});
   const auto bytes = is_data ? ReadFile(file) : ReadStartOfFile(file);
-  if (!bytes.ok()) return is_data || Matches("*.log|*.txt", name) ? kHistory : kOther;
+  if (!bytes.ok()) return is_data || ends_with({".log", ".txt"}) ? kHistory : kOther;
   if (is_data && options.format.has_value()) return kHistory;
   std::string copy;
   const auto plain = PlainText(*bytes, copy);
@@ -155,7 +160,7 @@ std::vector<std::vector<HistoryInput>> GroupByRun(const std::vector<HistoryInput
   std::map<fs::path, std::size_t> sizes;  // by folder
   for (const HistoryInput& input : inputs) ++sizes[fs::path(input.name).parent_path()];
   std::vector<std::vector<HistoryInput>> groups;
-  std::map<fs::path, std::map<std::size_t, internal::Survey>> runs;  // by folder and group
+  std::map<fs::path, std::map<std::size_t, internal::FileSurvey>> runs;  // by folder and group
   for (const HistoryInput& input : inputs) {
     std::error_code error;
     // A pipe can be read only once.
