@@ -239,7 +239,7 @@ TEST(CheckQuestions, DropsNoReadThatFoundNothing) {
     }
     ExpectChecks({{lost, "", 2, "--outcome " + word + "=ok"},
                   {lost, "--outcome " + word + "=ok", 1, "violation"},
-                  {lost, "--outcome " + word + "=fail", 0, "ok"}});
+                  {lost, "--outcome " + word + "=fail", 4, "no read has an answer"}});
   }
 }
 
@@ -535,7 +535,7 @@ TEST(CheckQuestions, ReadsCountersAsPeopleRecordThem) {
       {twice("add") + "0 :invoke :add 1\n0 :ok :add 3\n", "", 1, "violation"},
       {"0 :invoke :txn [[:append 1 1]]\n0 :ok :txn [[:append 1 1]]\n0 :invoke :txn [[:r 1 nil] "
        "[:append 2 1]]\n",
-       "", 0, "list-append, strict-serializable"},
+       "", 4, "list-append, strict-serializable"},
   });
 }
 

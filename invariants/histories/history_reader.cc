@@ -206,11 +206,13 @@ class UnansweredReads {
     const bool reads = IsAnswered(record.function) || record.function == "drain" ||
                        ParseFunction(record.function) == Function::kContains ||
                        HasReadStep(record.value);
-    const bool is_open = open_.erase(record.process) > 0;
-    if (reads && SameWord(record.type, "invoke")) open_.insert(record.process);
-    count_ += reads && (!is_open || SameWord(record.type, "invoke")) ? 1 : 0;
-    // An answer need not repeat its function.
-    has_answer_ = SameWord(record.type, "ok") && (reads || (is_open && record.function.empty()));
+    const std::string thread = record.call == 0 ? record.process : std::to_string(record.call);
+    const bool invokes = SameWord(record.type, "invoke");
+    // An answer need not repeat its function or its steps.
+    const bool ends_read = open_.erase(thread) > 0 && !invokes;
+    if (reads && invokes) open_.insert(thread);
+    count_ += reads && !ends_read ? 1 : 0;
+    has_answer_ = SameWord(record.type, "ok") && (reads || ends_read);
   }
   std::uint64_t count() const { return has_answer_ ? 0 : count_; }
 
@@ -222,7 +224,7 @@ class UnansweredReads {
     });
   }
 
-  std::set<std::string> open_;  // processes
+  std::set<std::string> open_;  // the processes, or the rows of a table, with an open read
   std::uint64_t count_ = 0;
   bool has_answer_ = false;
 };
@@ -574,6 +576,8 @@ bool LooksLikeHistory(std::string_view text) {
   // Any JSON or EDN passes GuessFormat, so try to read one record.
   const ReadOptions options;
   Reading reading(text, *format, options);
+  if (MayHaveHeader(*format)) ReadHeader(text, nullptr, reading.header()).IgnoreError();
+  if (reading.header().end > 0) return true;
   bool some = false;
   const auto status = reading.Records([&](Record&) {
     some = true;

@@ -90,14 +90,15 @@ def test_coarse_times_neither_hide_a_violation_in_silence_nor_invent_one(tmp_pat
             assert fine["verdict"] == coarse["verdict"] == "ok", coarse
             assert results[f"{number}-reversed"].get("verdict", "ok") == "ok"
         elif coarse["verdict"] == "unknown":
-            assert "--order line" in str(coarse), coarse
-            assert declared[f"{number}-coarse"]["verdict"] == "violation"
+            assert fine["verdict"] == "violation" and "--order time" in str(coarse), coarse
+            if suffix != ".jsonl" or "--order line" in str(coarse):  # not for concatenated events
+                assert "--order line" in str(coarse), coarse
+                assert declared[f"{number}-coarse"]["verdict"] == "violation"
             undecided += 1
         elif fine["verdict"] == "violation" and coarse["verdict"] == "ok":
             assert "decide this verdict" in str(coarse), coarse
             warned += 1
-    # The times of events run backwards, unless there is only one client.
-    assert warned > 3 and undecided > (0 if suffix == ".jsonl" else 3)
+    assert warned > 3 and undecided > 3
 
 
 def write_events(folder, events):

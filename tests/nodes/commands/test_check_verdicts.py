@@ -50,8 +50,9 @@ def test_one_line_without_its_time_gives_no_wrong_verdict(field, line):
     for seen, true in (7, 1), (8, 0):
         log = events(f"5,get,a,{seen},50,60 4,put,a,7,10,20 4,put,a,8,30,40", field)
         del log[line][field]
-        # Only the start of the read and the end of the last write can matter.
-        assert check(lines(log)) == (4 if true == 1 and line in (0, 5) else true)
+        # The read may start early, or the last write end late. Or the two writes may tie.
+        is_open = line in ((0, 3, 4, 5) if field == "time" else (0, 5))
+        assert check(lines(log)) == (4 if true == 1 and is_open else true)
 
 
 def test_lines_in_order_need_no_time_unless_it_could_remove_a_violation():
@@ -181,6 +182,7 @@ def test_other_files_neither_pass_nor_fail(tmp_path, name):
         ("n1/out.log", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t5\n", 1),
         ("watchdog.edn", EDN % 5, 1),
         ("run.ndjson", lines(events("1,get,a,5,1,2")), 1),
+        ("own.jsonl", '{"stampede_history": 1}\n' + lines(events("1,get,a,5,1,2")), 1),
         ("cut.jsonl", 'ss": 1}\n' + lines(events("1,get,a,5,1,2")), 4),
         ("own.csv", table("1,get,a,5,1,2", "Who,Verb,Target,Load,Alpha,Omega"), 4),
     ],
