@@ -421,8 +421,8 @@ TEST(CommandLine, ACheckTakesItsMeaningFromOptions) {
   EXPECT_EQ(Stampede("check " + planned + " --order time").code, 0);
   EXPECT_EQ(Stampede("check " + zero + " --order index").code, 2);
   const std::string leader = folder + "G04c-unknown-error.json";
-  EXPECT_EQ(Stampede("check " + leader).code, 0);  // whatever the error means
-  EXPECT_EQ(Stampede("check " + leader + " --outcome ErrWrongLeader=info").code, 0);
+  EXPECT_EQ(Stampede("check " + leader).code, 4);  // nothing succeeded, whatever the error means
+  EXPECT_EQ(Stampede("check " + leader + " --outcome ErrWrongLeader=info").code, 4);
   EXPECT_EQ(Stampede("check " + leader + " --outcome ErrWrongLeader=maybe").code, 2);
   EXPECT_EQ(Stampede("check " + folder + "G04-refused-put.json --model versioned-kv").code, 0);
   const std::string failed = folder + "F01-failed-cas-was-never-tried.jsonl";
