@@ -46,10 +46,10 @@ class Node(stampede.Node):
         self.commit(committed)
 
     def tick(self):
+        self.report()  # first, so that the term of the message is known
         self.env.broadcast("Ask", [self.recovering, self.committed])
         if self.case != "log-asks-once":
             self.env.set_timer("timer", 0.1)
-        self.report()
 
     def on_message(self, message):
         if self.topic == "busy":
