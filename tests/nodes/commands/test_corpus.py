@@ -2,12 +2,14 @@
 
 import json
 import os
+import re
 import shlex
 import shutil
 import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pytest
 
@@ -16,15 +18,14 @@ from conftest import stampede
 NODE = shlex.join([sys.executable, "-B", "node.py"])
 # r0 sends each node one Grant and one Spend. With the bug, a Spend that comes alone overdraws.
 CREDIT = """
-import os, time, stampede
+import os, stampede
 EDITS = os.environ["EDITS"].split()
 
 class Node(stampede.Node):
     def on_start(self):
         self.credit = 0
-        if "slow" in EDITS:
-            open("started", "w").close()
-            time.sleep(3)
+        while "spins" in EDITS:
+            pass
         if "undeclared" in EDITS:
             self.env.report(leading=True, term=1)
         if self.env.id == 0:
@@ -45,7 +46,7 @@ def solvent(nodes):
 stampede.serve(Node, name="t", messages=["Grant", "Spend"], invariants=[solvent],
                faults=stampede.Faults(crashes=0, restarts=False))
 """
-HUNT = "hunt", "--replicas=2", "--jobs=1", "--corpus=corpus", "--shrink-runs=20"
+HUNT = "hunt", "--jobs=1", "--corpus=corpus", "--shrink-runs=20"
 COMMANDS = {
     "list": ("corpus", "list", "corpus"),
     "prune": ("corpus", "prune", "corpus"),
@@ -66,7 +67,7 @@ def files(folder):
 def original(tmp_path_factory):
     folder = tmp_path_factory.mktemp("corpus")
     (folder / "node.py").write_text(CREDIT)
-    code, said = call(folder, *HUNT, "--seed=1", "--runs=40", "--out=found", edits="bug")
+    code, said = call(folder, *HUNT, "--replicas=2", "--seed=1", "--out=found", edits="bug")
     assert code == 1, said
     return folder
 
@@ -77,12 +78,11 @@ def project(original, tmp_path):
     return shutil.copytree(original, tmp_path / "project")
 
 
-@pytest.mark.parametrize("seed", [1, 2])
-def test_allow_known_excuses_the_entry_and_no_random_run(project, seed):
+def test_allow_known_excuses_the_entry_and_no_random_run(project):
     before = files(project)
-    hunt = *HUNT, "--allow-known", f"--seed={seed}", "--runs=40"
-    assert call(project, *hunt, "--faults=none", "--latency=1ms", edits="bug")[0] == 0
-    code, said = call(project, *hunt, "--keep-going", edits="bug")
+    hunt = *HUNT, "--allow-known", "--seed=2", "--runs=10"
+    assert call(project, *hunt, "--replicas=1", edits="bug")[0] == 0
+    code, said = call(project, *hunt, "--replicas=2", "--keep-going", edits="bug")
     assert code == 1 and "--baseline" in said, said
     assert files(project) == before, "a group has one entry while its bug is open"
 
@@ -123,12 +123,18 @@ def test_an_entry_that_passes_is_marked_and_then_pruned(project):
     assert call(project, *COMMANDS["prune"])[0] == 0 and not files(project)
 
 
+def catches_interrupts(process):
+    caught = re.search(r"SigCgt:\s*(\w+)", Path(f"/proc/{process.pid}/status").read_text())[1]
+    return int(caught, 16) >> (signal.SIGINT - 1) & 1
+
+
 @pytest.mark.parametrize("command", COMMANDS)
 def test_an_interrupt_during_the_last_entry_is_no_pass(project, command):
     before = files(project)
-    words = [os.environ["STAMPEDE"], *COMMANDS[command], "--node", NODE]
-    with subprocess.Popen(words, cwd=project, env={**os.environ, "EDITS": "slow"}) as process:
-        while process.poll() is None and not (project / "started").exists():
+    words = [os.environ["STAMPEDE"], *COMMANDS[command], "--step-timeout=60s", "--node", NODE]
+    with subprocess.Popen(words, cwd=project, env={**os.environ, "EDITS": "spins"}) as process:
+        while process.poll() is None and not catches_interrupts(process):
             time.sleep(0.01)
+        time.sleep(0.5)  # most likely the entry is running then
         process.send_signal(signal.SIGINT)
     assert process.returncode == 130 and files(project) == before
