@@ -1,9 +1,5 @@
-// Decides whether two failures are one finding. There are two levels:
-//
-// - SignatureOf() looks at the violation alone. Shrinking keeps it, and a hunt shrinks one run of
-//   each. GroupId() names their folder.
-// - SiteOf() (failure_site.h) looks at the shrunk scenario. A corpus guesses that findings are one
-//   bug if they share its signature, and need the same faults (shrink/scenario_faults.h).
+// Decides whether two failures are one finding, from their violations alone. Shrinking keeps the
+// signature, and a hunt shrinks one run of each. GroupId() names their folder.
 #ifndef STAMPEDE_REPLAY_SAME_FINDING_H_
 #define STAMPEDE_REPLAY_SAME_FINDING_H_
 

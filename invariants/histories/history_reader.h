@@ -185,7 +185,6 @@ struct RecordedHistory {
     std::uint64_t ties = 0;
     std::uint64_t unordered_ties = 0;
     std::uint64_t client_orders = 0;
-    bool has_backward_times = false;
   };
   Guesses guesses = {};
   std::vector<FailedCall> failed = {};  // in the order in which they failed
