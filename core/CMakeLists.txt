@@ -8,7 +8,7 @@ stampede_library(core PIC
     contract/byzantine.h contract/clients.h contract/faults.h contract/layouts.h contract/log.h contract/progress.h
     contract/reports.h contract/setup.h
     internal/caveats.h internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h
-    internal/faults/hits.h internal/node_language.h internal/system_call.h internal/timer.h
+    internal/faults/hits.h internal/inherited_state.h internal/node_language.h internal/system_call.h internal/timer.h
     internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
     internal/member_probe.h internal/number_text.h internal/plain_text.h internal/protocol_access.h
     internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h

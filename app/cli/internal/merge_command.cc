@@ -40,6 +40,7 @@ struct MergeOptions {
   bool exit_zero = false;
   std::vector<std::string> required;
   std::string allow_undecided;
+  std::string allowance_of_shards;  // if `allow_undecided` has replaced it
   std::string format = "human";
 };
 
@@ -52,8 +53,7 @@ absl::StatusOr<HuntSummary> ReadSummary(const MergeOptions& options,
 }
 
 // Returns the exit code of the verdict.
-int PrintStoredHunt(const HuntSummary& summary, const MergeOptions& options,
-                    const Program& program) {
+int PrintStoredHunt(HuntSummary& summary, const MergeOptions& options, const Program& program) {
   const HuntDescription& hunt = summary.hunt;
   const auto replay = [&](const std::string& run) {
     return program.Typed("replay " + run + summary.replay_options +
@@ -62,6 +62,9 @@ int PrintStoredHunt(const HuntSummary& summary, const MergeOptions& options,
   const internal::Verdict verdict = internal::VerdictOn(
       summary, [&](std::uint64_t run_seed) { return replay(std::to_string(run_seed)); },
       options.exit_zero);
+  // The command that fills a gap must match the shards, whatever this merge allows.
+  if (!options.allowance_of_shards.empty())
+    summary.state.conditions->allow_undecided = options.allowance_of_shards;
   if (options.format == "human") {
     std::cout << "Hunt of " << OneLine(summary.outline().title) << ": hunt seed " << hunt.hunt_seed
               << (hunt.options.empty() ? "" : ", " + OneLine(hunt.options)) << ", "
@@ -76,7 +79,7 @@ int PrintStoredHunt(const HuntSummary& summary, const MergeOptions& options,
   return verdict.code;
 }
 
-int Merge(const MergeOptions& options, const CommandContext& context) {
+int Merge(MergeOptions options, const CommandContext& context) {
   auto summary = ReadSummary(options, context);
   if (!summary.ok()) return RefuseInput(summary.status());
   // The options go into the merged directory, so that it has the verdict of this command.
@@ -84,7 +87,10 @@ int Merge(const MergeOptions& options, const CommandContext& context) {
   if (!options.allow_undecided.empty()) {
     const auto allowance = ParseAllowance(options.allow_undecided);
     if (!allowance.ok()) return RefuseInput(allowance.status(), "--allow-undecided");
-    if (state.conditions.has_value()) state.conditions->allow_undecided = options.allow_undecided;
+    if (state.conditions.has_value()) {
+      options.allowance_of_shards =
+          std::exchange(state.conditions->allow_undecided, options.allow_undecided);
+    }
   }
   if (!options.required.empty()) {
     auto required = ParseRequired(options.required, summary->hunt.protocol,
@@ -122,7 +128,7 @@ int ShowStatus(const MergeOptions& options, const CommandContext& context) {
       file && options.folders.size() == 1) {
     return ShowStatusOfSearch(file, options);
   }
-  const auto summary = ReadSummary(options, context);
+  auto summary = ReadSummary(options, context);
   if (!summary.ok()) return RefuseInput(summary.status());
   PrintStoredHunt(*summary, options, context.program);
   if (options.format == "human") std::cout << ShowNotEnded(*summary);

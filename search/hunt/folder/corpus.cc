@@ -118,6 +118,8 @@ absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const Proto
     verdict.is_old = is_old && is_old(protocol, rechecked.failing.value_or(scenario), *violation);
     return verdict;
   }
+  if (!rechecked.old.empty())
+    verdict.doubt = "Runs near its scenario fail as on the baseline, perhaps for the same bug.";
   if (rechecked.failing.has_value()) NoteUndecided("A failing run did not repeat.", verdict);
   if (!result->stuck.empty()) NoteUndecided("A step failed: " + result->stuck + ".", verdict);
   for (const internal::Caveat& caveat : EvidenceOf(rechecked).caveats) {

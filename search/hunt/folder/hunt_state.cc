@@ -108,6 +108,7 @@ void HuntConditions::Add(const HuntConditions& other) {
     if (std::ranges::count(caveats, caveat) == 0) caveats.push_back(caveat);
   }
   is_shard = true;
+  was_interrupted |= other.was_interrupted;
   has_time_limit |= other.has_time_limit;
   if (faults_off.empty()) faults_off = other.faults_off;
   expects_finding &= other.expects_finding;  // or it would excuse the findings of the others

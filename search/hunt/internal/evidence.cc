@@ -481,8 +481,9 @@ void AddMissingRuns(const HuntSummary& summary, Evidence& evidence) {
   } else if (summary.is_whole()) {
     evidence.not_run = RunsLeftOut(summary);
   } else if (!summary.not_covered.empty() ||
-             (!summary.state.ended && hunt.runs.to == HuntDescription().runs.to)) {
-    // A hunt without --runs has no ranges to miss, and is complete only when it has ended.
+             ((!summary.state.ended || summary.conditions().was_interrupted) &&
+              hunt.runs.to == HuntDescription().runs.to)) {
+    // A hunt without --runs has no ranges to miss, and is complete only if its time was up.
     evidence.caveats.push_back(MakeCaveat(CaveatKind::kNotCovered));
   }
 }

@@ -90,7 +90,7 @@ class Reader(NamedTuple):
 
     @property
     def judges(self):
-        """Whether exit code 0 says that the code is right now, or the command may delete a finding."""
+        """Whether its exit code 0 says that the code is right, or it may delete a finding."""
         return (self.code == 1 or self.command == "corpus") and not self.is_history
 
 
@@ -360,7 +360,10 @@ def has_open_entry(project):
 
 
 JUDGES = [
-    (name, form) for name, reader in READERS.items() if reader.judges for form in reader.forms.split()
+    (name, form)
+    for name, reader in READERS.items()
+    if reader.judges
+    for form in reader.forms.split()
 ]
 
 

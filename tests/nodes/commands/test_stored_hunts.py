@@ -4,7 +4,9 @@ import json
 import os
 import re
 import shlex
+import subprocess
 import sys
+import time
 
 import pytest
 from test_maelstrom import node as maelstrom_node
@@ -173,10 +175,37 @@ def test_an_expected_finding_is_stored(tmp_path, options, code):
 )
 def test_a_merge_refuses_shards_with_other_conditions(tmp_path, condition):
     for shard, words in enumerate([[condition], ["--exit-zero"]]):
-        stampede(*HUNT[:-1], "abd", "--runs=4", f"--shard={shard}/2", f"--out=s/{shard}", *words, cwd=tmp_path)
+        stampede(
+            *HUNT[:-1],
+            "abd",
+            "--runs=4",
+            f"--shard={shard}/2",
+            f"--out=s/{shard}",
+            *words,
+            cwd=tmp_path,
+        )
     code, said = stampede("merge", "s", "--out=merged", cwd=tmp_path)
     assert code == 2 and condition.split("=")[0] in said, said
     assert not (tmp_path / "merged").exists()
+
+
+def test_the_command_for_a_gap_has_the_allowance_of_the_shards(tmp_path):
+    assert stampede(*HUNT, "abd", "--runs=4", "--shard=0/2", cwd=tmp_path)[0] == 0
+    code, said = stampede("merge", "found", "--out=merged", "--allow-undecided=5%", cwd=tmp_path)
+    assert code == 130 and "--runs 2..4" in said and "--allow-undecided" not in said, said
+
+
+def test_interrupted_hunts_with_a_time_limit_do_not_pass_together(tmp_path):
+    for name in "ab":
+        words = "abd", "--for=1h", "--jobs=1", "--seed=1", f"--out=s/{name}"
+        command = [os.environ["STAMPEDE"], "hunt", *words]
+        with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE) as hunt:
+            progress = tmp_path / "s" / name / "progress.jsonl"
+            while not progress.exists() or len(progress.read_text().splitlines()) < 3:
+                time.sleep(0.05)
+            hunt.terminate()
+            hunt.communicate()
+    assert stampede("merge", "s", "--out=merged", cwd=tmp_path)[0] == 130
 
 
 def test_a_merge_fails_for_shards_that_exited_with_zero(tmp_path):
