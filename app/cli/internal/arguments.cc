@@ -324,7 +324,7 @@ absl::Status Arguments::CheckOutputs() const {
               std::filesystem::weakly_canonical(std::filesystem::absolute(value), error);
           errors.RefuseIf(!outputs.emplace(path, option).second && !error,
                           "two options would write " + value + ": choose another name");
-        } else if (!is_output && option->get_positional()) {
+        } else if (!is_output && (option->get_positional() || option->check_name("--corpus"))) {
           inputs.push_back(value);
         } else if (!is_output) {  // a file, or a command such as "python3 node.py"
           for (const std::string& word : SplitShellWords(ShellWord(value) + " " + value)) {

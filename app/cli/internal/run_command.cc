@@ -141,8 +141,8 @@ void ShowFailure(const ScenarioFileResult& result, const Style& style,
   if (!result.replay_command.empty())
     std::cout << "      Replay: " << result.replay_command << "\n";
   if (!result.found_by_hunt.empty() || (result.undecided && !result.replay_command.empty()))
-    std::cout
-        << "      While another bug is open, pass a --baseline that has it, or --search near.\n";
+    std::cout << "      While another bug is open, pass a --baseline that has it, or --search "
+              << (result.undecided ? "none" : "near") << ".\n";
   ShowWarnings(result);
   if (!result.explains_idle) ShowSteps(result.idle, "had no effect");
   for (const std::string& line : result.explanation) std::cout << line << "\n";

@@ -162,7 +162,8 @@ OTHERS = {
     "n1/log.jsonl": '{"level": "info", "time": 5, "msg": "started"}\n',
     "n1/data": "\0\1\2",
     "metrics.csv": "second,cpu,memory\n1,2,3\n",
-    "config.json": '{"nodes": 3}',
+    "config.json": '{"clients": 3, "op": "put", "value": 100}',
+    "totals.json": 2 * '{"op": "read", "count": 100, "p50": 3}\n',
 }
 
 

@@ -51,6 +51,7 @@ def contents(folder):
         "shrink f.json -o f.json",
         "shrink f.json f.shrunk.json",
         "hunt dir/s.json --runs=1 --history=dir/s.json",
+        "hunt --runs=1 --corpus=dir --history=dir/s.json",
         "debug dir/s.json --script=script",
     ],
 )
