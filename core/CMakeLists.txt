@@ -48,7 +48,7 @@ stampede_test(core_test
     calls/calls_test.cc calls/object_store_test.cc settings/defect_set_test.cc
     effects_test.cc internal/shared_rows_test.cc internal/visit_test.cc
     connectivity_test.cc field_types_test.cc fields_test.cc json_test.cc keyed_random_test.cc log/shared_log_test.cc
-    groups/layout_test.cc internal/node_id_test.cc internal/same_bits_test.cc internal/shared_map_test.cc
+    groups/layout_test.cc node_id_test.cc internal/same_bits_test.cc internal/shared_map_test.cc
     internal/plain_text_test.cc protocol_test.cc internal/slips_test.cc wire/older_test.cc wire/wire_test.cc
   DEPENDS
     stampede::json absl::btree absl::inlined_vector)

@@ -545,8 +545,10 @@ TEST(SourceTree, HasEveryPathThatADocumentNames) {
 
 TEST(BannedCode, FiresOnEachExampleAndTellsTheLine) {
   for (const Ban& ban : Bans()) {
+    const bool holds_in_sim = std::regex_search("sim/x.h", std::regex(ban.where));
+    const std::string path = holds_in_sim ? "sim/x.h" : "cli/x.h";
     for (const std::string& example : ban.fires_on) {
-      const Complaints complaints = BannedCode({"sim/x.h", "\n" + example + "\n"}, {ban});
+      const Complaints complaints = BannedCode({path, "\n" + example + "\n"}, {ban});
       ASSERT_THAT(complaints, SizeIs(1)) << example;
       EXPECT_EQ(complaints[0].line, 2);
     }
