@@ -49,7 +49,7 @@ class Diary {
     if (env_.IsPlanted(Defect::kThrows)) {
       std::string key;
       while (key.size() < 6) key += static_cast<char>('a' + env_.Random() % 26);
-      throw std::out_of_range("no page " + key + " among " + std::to_string(env_.Random() % 99));
+      throw std::out_of_range("no page '" + key + "' among " + std::to_string(env_.Random() % 99));
     }
     if (env_.IsPlanted(Defect::kCounts))
       return env_.Fail("page " + std::to_string(env_.Random() % 99) + " is the first");

@@ -99,9 +99,9 @@ TEST(SeveralFiles, AreShrunkBesideThemselvesOrIntoAFolder) {
   EXPECT_EQ(Stampede(runs + " -o " + folder + "/shrunk").code, 1);
   EXPECT_EQ(TextOf(folder + "/shrunk/fails.shrunk.json"), TextOf(folder + "/fails.shrunk.json"));
   EXPECT_EQ(Stampede("shrink " + fails + " -o " + folder).code, 1);  // one run, a folder
-  const Result file = Stampede(runs + " -o " + fails);
+  const Result file = Stampede(runs + " -o " + folder + "/fails.shrunk.json");
   EXPECT_EQ(file.code, 2);
-  EXPECT_THAT(file.err, HasSubstr("--out must be a directory for several runs, but " + fails));
+  EXPECT_THAT(file.err, HasSubstr("--out must be a directory for several runs, but " + folder));
   const Result clash = Stampede("shrink " + fails + " " + folder + "/fails.jsonl");
   EXPECT_EQ(clash.code, 2);
   EXPECT_THAT(clash.err, HasSubstr("would both be written to " + folder + "/fails.shrunk.json"));
