@@ -111,7 +111,7 @@ void HuntConditions::Add(const HuntConditions& other) {
   was_interrupted |= other.was_interrupted;
   has_time_limit |= other.has_time_limit;
   if (faults_off.empty()) faults_off = other.faults_off;
-  expects_finding &= other.expects_finding;  // or it would excuse the findings of the others
+  expects_finding &= other.expects_finding;  // a shard may have stored no conditions
   findings_without_defect += other.findings_without_defect;
   rows.insert(rows.end(), other.rows.begin(), other.rows.end());
   // Each shard runs the whole corpus.

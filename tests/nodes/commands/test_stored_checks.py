@@ -226,7 +226,7 @@ def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     fixed = source.replace('self.env.is_planted("answers-before-sync")', "False")
     (home / "node.py").write_text(fixed.replace("Fetch", "Pull"))
     code, said = stampede("rerun", "found", node=node, cwd=home)
-    assert code == 4 and "story.json is stale" in said, said
+    assert code == 4 and "story.json: The file is stale" in said, said
 
 
 def test_a_hunt_from_a_file_that_fails_late_does_not_pass(tmp_path):
