@@ -13,6 +13,7 @@
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/upgrade.h"
 #include "stampede/hunt/process/limits.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
@@ -97,6 +98,18 @@ void NoteRun(const RunOutcome& run, CorpusVerdict& verdict) {
   }
 }
 
+// A finding stops at its last step, so code that answers no request would pass it. Returns whether
+// its clients still get no response if the run goes on, unless that is so on the baseline too.
+bool IsStuckAfterSteps(const ProtocolDriver& protocol, scenario::Scenario scenario,
+                       const internal::IsOldFailure& is_old) {
+  scenario.expect = {};
+  scenario.stops_midway = false;
+  const std::optional<Violation> violation =
+      internal::RunAttempt(protocol, scenario).value_or(internal::Attempt()).result.run.violation;
+  return violation.has_value() && violation->invariant == kProgressName &&
+         !(is_old && is_old(protocol, scenario, *violation));
+}
+
 // There is no short hunt, which could find another bug.
 absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const ProtocolDriver& protocol,
                                               const scenario::Scenario& scenario,
@@ -125,6 +138,9 @@ absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const Proto
   for (const internal::Caveat& caveat : EvidenceOf(rechecked).caveats) {
     if (caveat.kind != internal::CaveatKind::kStale) NoteUndecided(caveat.text, verdict);
   }
+  if (verdict.is_fixed() && !result->open_at_end.empty() && !result->ran_on &&
+      IsStuckAfterSteps(protocol, scenario, is_old))
+    NoteUndecided(R"(With "stops_midway": false, its scenario violates progress.)", verdict);
   return verdict;
 }
 

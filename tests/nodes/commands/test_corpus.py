@@ -123,6 +123,40 @@ def test_an_entry_that_passes_is_marked_and_then_pruned(project):
     assert call(project, *COMMANDS["prune"])[0] == 0 and not files(project)
 
 
+REGISTER = """
+import os, stampede
+EDITS = os.environ["EDITS"].split()
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.values = {}
+
+    def on_request(self, request):
+        if "silent" in EDITS:
+            return
+        value = self.values.get(request["key"])
+        if request["type"] == "write" and "bug" not in EDITS:
+            self.values[request["key"]] = request["value"]
+        self.env.reply(request, value if request["type"] == "read" else None)
+
+stampede.serve(Node, name="t", workload="register", messages=[],
+               faults=stampede.Faults(crashes=0, restarts=False))
+"""
+
+
+def test_code_that_answers_no_request_fixes_no_entry(tmp_path):
+    (tmp_path / "node.py").write_text(REGISTER)
+    hunt = *HUNT, "--replicas=1", "--seed=1", "--faults=none", "--strategy=swarm"
+    code, said = call(tmp_path, *hunt, edits="bug")
+    assert code == 1 and "linearizability" in said, said
+    before = files(tmp_path)
+    for command in "prune", "hunt":
+        code, said = call(tmp_path, *COMMANDS[command], edits="silent")
+        assert code == 4 and "violates progress" in said, said
+    assert files(tmp_path) == before
+    assert call(tmp_path, *COMMANDS["prune"])[0] == 0 and not files(tmp_path)
+
+
 def catches_interrupts(process):
     caught = re.search(r"SigCgt:\s*(\w+)", Path(f"/proc/{process.pid}/status").read_text())[1]
     return int(caught, 16) >> (signal.SIGINT - 1) & 1
