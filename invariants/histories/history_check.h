@@ -46,7 +46,7 @@ struct ReachedReport {
   std::string key;
   SourceLine line;  // the answer that was not explained yet
   std::uint64_t configurations = 0;
-  bool is_of_ties = false;  // no limit was reached, but the order of equal times decides
+  bool has_own_reason = false;  // no limit was reached: a warning says why there is no verdict
 };
 
 struct CheckReport {

@@ -290,7 +290,7 @@ Checked CheckAllReadings(const std::string& name, std::string_view text,
   if (order.is_undecided) {
     checked.judged->verdict = checked.report.finding.verdict = Verdict::kUnknown;
     checked.report.keys.clear();
-    checked.report.reached.is_of_ties = true;
+    checked.report.reached.has_own_reason = true;
   }
   checked.notes().insert(checked.notes().end(), inquiry.notes.begin(), inquiry.notes.end());
   if (!checked.transactions.has_value())
@@ -347,7 +347,7 @@ Evidence ReportCheck(const std::string& name, const Checked& checked, const Chec
                                     checked.anomalies,
                                     IsolationLevelOf(options),
                                     options.check.verdict_only,
-                                    checked.report.reached.is_of_ties};
+                                    checked.report.reached.has_own_reason};
     std::cout << (options.json()
                       ? report.Json() + "\n"
                       : report.Text(ColorOf(checked.judged->verdict, style), style.plain, brief));
@@ -369,10 +369,10 @@ Evidence ReportCheck(const std::string& name, const Checked& checked, const Chec
 // Whether the files, whose separate checks gave `separate`, have another verdict as one history.
 bool DiffersIfMerged(const std::vector<HistoryInput>& group, const Evidence& separate,
                      CheckOptions options) {
-  if (group.size() < 2 || options.separate || separate.refused > 0) return false;
+  if (group.size() < 2 || options.separate) return false;
   options.merge = options.check.verdict_only = true;
   const Evidence merged = EvidenceOfCheck(CheckInput(MergeInputs("", group), options));
-  if (merged.refused > 0 && separate.violations > 0) return false;
+  if (merged.refused > 0 && separate.violations + separate.refused > 0) return false;
   return internal::Decide(merged).code != internal::Decide(separate).code;
 }
 

@@ -95,7 +95,7 @@ std::string ShowViolation(const CheckReport& report, bool brief) {
 // Which limit ended the check, where, and what to try.
 std::string ShowReached(const CheckReport& report, const CheckSettings& settings) {
   const ReachedReport& reached = report.reached;
-  if (reached.is_of_ties) return "";
+  if (reached.has_own_reason) return "";
   std::string shown = "  undecided: ";
   const bool linearizable = report.level == consistency::Level::kLinearizable;
   switch (reached.limit) {

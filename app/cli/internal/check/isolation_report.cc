@@ -47,7 +47,7 @@ std::vector<std::string> WarningsFor(const IsolationReport& report) {
   std::vector<std::string> warnings = WarningsOf(report.recorded.file);
   if (!report.found.has_observed && report.found.anomalies.empty())
     warnings.emplace_back("nothing was observed: no committed transaction has read a value");
-  if (!report.is_of_ties && report.verdict() != report.found.VerdictFor(report.level))
+  if (!report.has_own_reason && report.verdict() != report.found.VerdictFor(report.level))
     warnings.push_back(absl::StrCat(
         "undecided: no anomaly was found, but the search for an order gave up. At least ",
         report.found.open_pairs, " pairs of writes are left open"));
@@ -91,7 +91,7 @@ std::string LineOf(const IsolationReport& report, isolation::Index transaction) 
 // Which levels the history rules out, and what the verdict covers.
 std::vector<std::string> Conclusions(const IsolationReport& report) {
   std::vector<std::string> sentences;
-  if (report.is_of_ties) return sentences;
+  if (report.has_own_reason) return sentences;
   if (report.found.HasOrderFor(report.level) && !report.recorded.history.transactions.empty())
     sentences.emplace_back("An order exists: some execution at this level gives all answers.");
   if (const auto out = LevelsWith(isolation::Verdict::kViolation, report.found); !out.empty())

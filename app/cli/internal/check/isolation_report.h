@@ -19,7 +19,7 @@ std::string ShowSkippedReads(std::uint64_t reads);
 
 struct IsolationReport {
   isolation::Verdict verdict() const {
-    return is_of_ties ? isolation::Verdict::kUnknown : VerdictOf(found, level);
+    return has_own_reason ? isolation::Verdict::kUnknown : VerdictOf(found, level);
   }
   // The verdict stands between `color` and `plain`. With `brief`, a clean history takes one line.
   std::string Text(std::string_view color, std::string_view plain, bool brief) const;
@@ -31,7 +31,7 @@ struct IsolationReport {
   isolation::Report found;
   isolation::Level level;
   bool verdict_only = false;
-  bool is_of_ties = false;  // the order of equal times decides, and a warning says so
+  bool has_own_reason = false;  // a warning says why there is no verdict
 };
 
 }  // namespace stampede
