@@ -129,7 +129,11 @@ Verdict Decide(Evidence evidence) {
   if (evidence.checked == 0 && !evidence.asked_for_nothing && !found && evidence.refused == 0) {
     verdict.caveats.push_back(MakeCaveat(CaveatKind::kNothingChecked));
   }
-  if (evidence.wish == Evidence::Wish::kViolation && evidence.violations == 0) {
+  // The runs that are missing may have had the expected finding.
+  const bool is_unfinished =
+      evidence.interrupted ||
+      std::ranges::count(verdict.caveats, kWasInterrupted, &Caveat::code) > 0;
+  if (evidence.wish == Evidence::Wish::kViolation && evidence.violations == 0 && !is_unfinished) {
     verdict.caveats.push_back(MakeCaveat(CaveatKind::kExpectedFinding));
   }
   if (evidence.wish == Evidence::Wish::kNoViolation && evidence.violations > 0)

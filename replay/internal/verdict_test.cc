@@ -56,6 +56,14 @@ TEST(Decide, AWishExcusesOnlyViolations) {
   }
 }
 
+TEST(Decide, AnExpectedFindingIsMissingOnlyFromFinishedWork) {
+  constexpr auto kWish = Evidence::Wish::kViolation;
+  const Caveat gap = MakeCaveat(CaveatKind::kNotCovered);
+  EXPECT_EQ(Decide({.wish = kWish, .checked = 1}).code, 1);
+  EXPECT_EQ(Decide({.wish = kWish, .checked = 1, .interrupted = true}).code, 130);
+  EXPECT_EQ(Decide({.wish = kWish, .checked = 1, .caveats = {gap}}).code, 130);
+}
+
 TEST(Evidence, AddingLosesNothing) {
   for (unsigned a = 0; a < kCombinations; a += 7) {
     for (unsigned b = 0; b < kCombinations; b += 5) {
