@@ -309,22 +309,5 @@ INSTANTIATE_TEST_SUITE_P(Summary, EachCaveat,
                            return name;
                          });
 
-TEST(HuntToJson, DescribesAResultWithoutADirectory) {
-  const ProtocolDriver& protocol = **Shipped().Find("abd");
-  const auto runs = protocol.Open({}).value();
-  const auto worker = runs->NewWorker();
-  worker->Run(1);
-  HuntResult result;
-  result.totals = worker->totals();
-  result.interrupted = true;
-  result.nondeterministic = {{.run = 0, .run_seed = 1}};
-  const Json json = HuntToJson(result, 9, std::chrono::seconds(2), protocol);
-  EXPECT_EQ(json["hunt_seed"], "9");
-  EXPECT_EQ(json["events"], result.totals.events);
-  EXPECT_EQ(json["seconds"], 2.0);
-  EXPECT_EQ(json["interrupted"], true);
-  EXPECT_EQ(json["nondeterministic_run_seeds"], Json::array({"1"}));
-}
-
 }  // namespace
 }  // namespace stampede

@@ -166,6 +166,11 @@ SubcommandOption& SubcommandOption::IsFolder() {
   return *this;
 }
 
+SubcommandOption& SubcommandOption::ReadsInFolders(std::string ending) {
+  facts_->options[option_].ending_read = std::move(ending);
+  return *this;
+}
+
 SubcommandOption& SubcommandOption::IsOutput() {
   facts_->options[option_].is_output = true;
   return *this;
@@ -291,13 +296,15 @@ std::vector<std::string> Arguments::WithoutEffect() const {
   return notes;
 }
 
-absl::Status CheckNotReplaced(const std::string& input, const std::string& output) {
+absl::Status CheckNotReplaced(const std::string& input, const std::string& output,
+                              const std::string& ending) {
   namespace fs = std::filesystem;
   std::error_code error;
   if (output == "-" || !fs::is_regular_file(output, error)) return absl::OkStatus();
   if (fs::equivalent(input == "-" ? "/dev/stdin" : input, output, error))
     return absl::InvalidArgumentError(output + " is an input of this command: choose another name");
-  if (output.ends_with(".html")) return absl::OkStatus();  // no command reads pages
+  // No command reads pages.
+  if (output.ends_with(".html") || !output.ends_with(ending)) return absl::OkStatus();
   for (fs::path above = fs::canonical(output, error); above.has_relative_path();) {
     above = above.parent_path();
     if (!fs::equivalent(input, above, error)) continue;
@@ -311,7 +318,7 @@ absl::Status Arguments::CheckOutputs() const {
   std::vector<CLI::App*> apps = app_->get_subcommands();
   apps.push_back(app_.get());
   OptionErrors errors;
-  std::vector<std::string> inputs;
+  std::vector<std::pair<std::string, std::string>> inputs;  // with the ending that is read
   std::map<std::filesystem::path, const CLI::Option*> outputs;
   for (const CLI::App* app : apps) {
     for (const CLI::Option* option : app->get_options()) {
@@ -325,18 +332,19 @@ absl::Status Arguments::CheckOutputs() const {
           errors.RefuseIf(!outputs.emplace(path, option).second && !error,
                           "two options would write " + value + ": choose another name");
         } else if (!is_output && (option->get_positional() || option->check_name("--corpus"))) {
-          inputs.push_back(value);
+          inputs.emplace_back(value,
+                              facts == facts_.options.end() ? "" : facts->second.ending_read);
         } else if (!is_output) {  // a file, or a command such as "python3 node.py"
           for (const std::string& word : SplitShellWords(ShellWord(value) + " " + value)) {
-            if (std::filesystem::is_regular_file(word, error)) inputs.push_back(word);
+            if (std::filesystem::is_regular_file(word, error)) inputs.emplace_back(word, "");
           }
         }
       }
     }
   }
   for (const auto& [path, option] : outputs) {
-    for (const std::string& input : inputs)
-      errors.Note(CheckNotReplaced(input, option->results().back()), option->get_name());
+    for (const auto& [input, ending] : inputs)
+      errors.Note(CheckNotReplaced(input, option->results().back(), ending), option->get_name());
   }
   return errors.first();
 }

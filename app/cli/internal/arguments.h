@@ -42,6 +42,7 @@ struct OptionFacts {
     bool only_offered = false;
     bool is_usual = false;
     bool is_output = false;
+    std::string ending_read;  // see SubcommandOption::ReadsInFolders()
     std::string* output_file = nullptr;
   };
   struct OfCommand {
@@ -66,6 +67,8 @@ class SubcommandOption {
   SubcommandOption& AcceptsCommitHash();
   // The option names a folder, so it refuses `-`.
   SubcommandOption& IsFolder();
+  // In the directories that the option names, the command reads only files with this ending.
+  SubcommandOption& ReadsInFolders(std::string ending);
   // The option names a file to write: see Arguments::CheckOutputs().
   SubcommandOption& IsOutput();
   // The same, and `-` means standard output. `path` is its variable.
@@ -169,8 +172,9 @@ struct ProgramDescription {
 };
 
 // Returns an error if writing the file `output` would replace the file `input`, or a file in that
-// directory other than a page.
-absl::Status CheckNotReplaced(const std::string& input, const std::string& output);
+// directory whose name has `ending`, other than a page.
+absl::Status CheckNotReplaced(const std::string& input, const std::string& output,
+                              const std::string& ending = "");
 
 class Arguments {
  public:

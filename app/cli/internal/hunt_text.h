@@ -18,9 +18,6 @@
 
 namespace stampede {
 
-// In the build of a hunt with a baseline, this precedes the id of that baseline.
-inline constexpr const char* kBaselineInBuild = "baseline-";
-
 // The first line: what is hunted, and with which hunt seed. A file to start from has its own sizes.
 std::string ShowStart(const HuntPlan& plan, const ProtocolDriver& protocol,
                       const RunChoices& choices, bool starts_from_file = false);

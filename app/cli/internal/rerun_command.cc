@@ -131,7 +131,7 @@ bool HasSameStart(const HuntSummary& summary, const ChosenRuns& chosen, const Re
     if (as_hunted.ok()) digest = as_hunted->start_digest;
   }
   return std::ranges::all_of(summary.builds, [&](const std::string& build) {
-    return build.find("scenario-" + digest) != std::string::npos;
+    return build.find(kStartInBuild + digest) != std::string::npos;
   });
 }
 

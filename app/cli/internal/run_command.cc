@@ -252,7 +252,8 @@ CommandWork RunCommand(Subcommand& command, const CommandContext& context) {
   const auto options = std::make_shared<ScenarioOptions>();
   command
       .Add("paths", options->paths, "Scenario files, or directories of them; - is standard input")
-      .Required();
+      .Required()
+      .ReadsInFolders(".json");
   command.Add("--jobs", options->jobs, "Number of files to run in parallel. Default: one per core")
       .Between(1, 256);
   command.Add("--timeout,--for", options->timeout,

@@ -21,6 +21,11 @@ struct Shard {
   STAMPEDE_FIELDS(Shard, index, count)
 };
 
+// In HuntDescription::build, these precede the digest of a hunt's start, and the id of its
+// baseline.
+inline constexpr const char* kStartInBuild = "scenario-";
+inline constexpr const char* kBaselineInBuild = "baseline-";
+
 // The contents of hunt.json.
 struct HuntDescription {
   static constexpr std::uint64_t kVersion = 1;

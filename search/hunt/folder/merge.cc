@@ -132,11 +132,11 @@ absl::Status PutInPlace(const HuntSummary& merged, const std::string& draft,
 std::string OtherCondition(const HuntFolderContents& there, const HuntSummary& here) {
   // The id of a hunt's build ends with those of its start and its baseline.
   const auto start = [](const std::string& build) {
-    const std::size_t at = std::min(build.find("scenario-"), build.size());
-    return build.substr(at, build.find("baseline-", at) - at);
+    const std::size_t at = std::min(build.find(kStartInBuild), build.size());
+    return build.substr(at, build.find(kBaselineInBuild, at) - at);
   };
   const auto has_baseline = [](const std::string& build) {
-    return build.find("baseline-") != std::string::npos;
+    return build.find(kBaselineInBuild) != std::string::npos;
   };
   if (start(there.hunt.build) != start(here.hunt.build))
     return "the file that they start from has changed";

@@ -182,20 +182,4 @@ std::vector<std::string> UnmetDemands(const Verdict& verdict, bool has_stopped_a
 
 }  // namespace internal
 
-Json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
-                std::chrono::duration<double> elapsed, const ProtocolDriver& protocol,
-                const std::optional<RunDifference>& difference) {
-  HuntRecorder recorder(nullptr, protocol, nullptr);
-  recorder.SetConditions({});
-  HuntResult ended = result;
-  recorder.End({.keep_going = true}, ended);
-  HuntSummary summary = internal::SummaryOf({}, recorder.state(), ended, nullptr);
-  summary.hunt.hunt_seed = hunt_seed;
-  summary.hunt.runs = {0, result.totals.runs};  // the caller knows how many it asked for
-  summary.hunt.outline = internal::OutlineOf(protocol);
-  summary.state.seconds = elapsed.count();
-  summary.difference = difference;
-  return internal::SummaryToJson(summary, internal::VerdictOn(summary));
-}
-
 }  // namespace stampede

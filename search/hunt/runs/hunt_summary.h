@@ -2,7 +2,6 @@
 #ifndef STAMPEDE_HUNT_RUNS_HUNT_SUMMARY_H_
 #define STAMPEDE_HUNT_RUNS_HUNT_SUMMARY_H_
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -66,13 +65,6 @@ struct StruckTable {
 StruckTable TableOf(const std::vector<NamedTally>& struck);
 nlohmann::ordered_json NamedToJson(const std::vector<NamedTally>& tallies);
 nlohmann::ordered_json NamedToJson(const std::vector<NamedMeasure>& measures);
-
-// `elapsed` is real time. `difference` shows where the first nondeterministic run differed from its
-// repetition, if that could be located. A wrapper of SummaryToJson(), and defined beside it.
-nlohmann::ordered_json HuntToJson(const HuntResult& result, std::uint64_t hunt_seed,
-                                  std::chrono::duration<double> elapsed,
-                                  const ProtocolDriver& protocol,
-                                  const std::optional<RunDifference>& difference = std::nullopt);
 
 }  // namespace stampede
 

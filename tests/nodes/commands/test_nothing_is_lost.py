@@ -66,7 +66,7 @@ def test_no_output_replaces_an_input(inputs, tmp_path, line):
 
 def test_an_earlier_output_is_replaced(inputs, tmp_path):
     home = shutil.copytree(inputs, tmp_path / "home")
-    for line in 2 * ["replay dir/s.json --trace=t.jsonl", "report found -o found/index.html"]:
+    for line in 2 * ["run dir --trace=dir/t.jsonl", "report found -o found/index.html"]:
         assert stampede(*line.split(), cwd=home)[0] == 0
 
 

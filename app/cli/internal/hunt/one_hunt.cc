@@ -172,7 +172,7 @@ class OneHunt {
     request.seed_was_chosen = options_.seed.has_value();
     request.node_build = options_.context.node_build;
     // With another scenario, run seeds mean other runs, just as with another build.
-    if (!chosen_.start.empty()) request.node_build += "scenario-" + chosen_.start_digest;
+    if (!chosen_.start.empty()) request.node_build += kStartInBuild + chosen_.start_digest;
     // And another baseline would have excused other runs.
     if (baseline_ != nullptr) request.node_build += kBaselineInBuild + baseline_->id();
     request.hunt = Description();
