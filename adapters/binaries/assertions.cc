@@ -35,11 +35,14 @@ Json Salvaged(std::string_view line) {
 }
 
 // A kill may come between two writes of a long line. That hides nothing if the line has already
-// said that its assertion holds.
-bool IsCutAfterTrueCondition(std::string_view line) {
+// said that it is no failed assertion.
+bool IsCutHarmlessly(std::string_view line) {
+  const std::size_t name = line.find("antithesis_assert");
+  if (name == line.npos) return line.find("\":") != line.npos;  // an event of another name
   Json keys = Salvaged(line)["antithesis_assert"];
-  return line.find("antithesis_assert") == line.rfind("antithesis_assert") &&
-         keys["condition"] == true && keys["display_type"] != "Unreachable";
+  return name == line.rfind("antithesis_assert") &&
+         (keys["hit"] == false || keys["assert_type"] == "sometimes" ||
+          (keys["condition"] == true && keys["display_type"] != "Unreachable"));
 }
 
 void NoteUnread(const Assertions& assertions, std::string_view line) {
@@ -55,7 +58,7 @@ class ReportFile final : public kernel::Description {
   ReportFile(const ReportFile&) = delete;
   ReportFile& operator=(const ReportFile&) = delete;
   ~ReportFile() override {
-    if (!IsBlank() && !IsCutAfterTrueCondition(line_)) NoteUnread(assertions_, line_);
+    if (!IsBlank() && !IsCutHarmlessly(line_)) NoteUnread(assertions_, line_);
   }
 
   kernel::Result Read(std::span<char>) override { return 0; }

@@ -129,6 +129,7 @@ struct ReadOptions {
   std::map<std::string, std::string, std::less<>> operations = {};  // other names, in any case
   // How events with equal times are ordered: see read/ties.h. Default: their operations overlap.
   std::optional<std::uint32_t> tie_order = {};
+  bool shortens_untimed = false;  // see read/ties.h
   TieScope tie_scope = TieScope::kTime;
 };
 

@@ -11,6 +11,7 @@
 #include "stampede/cli/internal/text.h"
 #include "stampede/core/internal/number_text.h"
 #include "stampede/core/internal/suggest.h"
+#include "stampede/replay/compression.h"
 
 namespace stampede {
 namespace {
@@ -304,7 +305,8 @@ absl::Status CheckNotReplaced(const std::string& input, const std::string& outpu
   if (fs::equivalent(input == "-" ? "/dev/stdin" : input, output, error))
     return absl::InvalidArgumentError(output + " is an input of this command: choose another name");
   // No command reads pages.
-  if (output.ends_with(".html") || !output.ends_with(ending)) return absl::OkStatus();
+  if (output.ends_with(".html") || !WithoutCompression(output).ends_with(ending))
+    return absl::OkStatus();
   for (fs::path above = fs::canonical(output, error); above.has_relative_path();) {
     above = above.parent_path();
     if (!fs::equivalent(input, above, error)) continue;

@@ -205,16 +205,16 @@ std::vector<std::string> UnknownColumns(std::string_view text, const ReadOptions
 }
 
 bool HasColumnsOfHistory(std::string_view text) {
-  // The operation, its value, two times, and a client or a key. Settings and totals have fewer.
-  constexpr int kMinColumnsOfCalls = 5;
-  int columns = 0, functions = 0, times = 0, events = 0;
+  int columns = 0, rows = 0, functions = 0, times = 0, events = 0;
   for (const auto& [name, cells] : SampleColumns(text)) {
     ++columns;
+    rows = std::max(rows, cells.all);
     functions += 2 * cells.functions > cells.all ? 1 : 0;
     times += 2 * cells.times > cells.all ? 1 : 0;
     events += cells.calls > 0 && cells.calls < cells.all ? 1 : 0;
   }
-  return functions > 0 && ((times >= 2 && columns >= kMinColumnsOfCalls) || events > 0);
+  const bool is_tiny = columns < 5 && rows < 3;  // such as settings or totals
+  return functions > 0 && ((times >= 2 && !is_tiny) || events > 0);
 }
 
 bool MayBeHistory(std::string_view text, const ReadOptions& options) {

@@ -530,7 +530,7 @@ TieReading SettleOrder(const ReadOptions& options, const Interpretation& first, 
     const bool is_by_line = !IsTable(file) && file.out_of_order == 0 && !options.order.has_value();
     if (is_by_line == passes) return {};
     if (is_by_line) other.order = file.order;
-    if (passes) other.tie_order = 0;
+    other.shortens_untimed = passes;
     note = "the verdict depends on the " + field + " that a line lacks. Add it, or give --order " +
            field + " to allow any" + (is_by_line ? ", or --order line if that order is true" : "");
   }

@@ -37,7 +37,12 @@ bool ResemblesHistory(std::string_view text, const ReadOptions& options) {
     has_records = true;
     return absl::CancelledError();
   };
-  ReadRecords(text.substr(text.find('\n') + 1), options, begin, take).IgnoreError();
+  constexpr int kMaxBannerLines = 10;
+  std::string_view rest = text.substr(0, std::size_t{1} << 20);
+  for (int line = 0; line < kMaxBannerLines && !has_records; ++line) {
+    rest.remove_prefix(rest.find('\n') + 1);
+    ReadRecords(rest, options, begin, take).IgnoreError();
+  }
   return has_records || HasColumnsOfHistory(text);
 }
 

@@ -23,7 +23,7 @@ struct FileSurvey {
 // Unset if `text` cannot be read as a history.
 std::optional<FileSurvey> SurveyOf(std::string_view text, ReadOptions options);
 
-// Whether `text` is a history with unknown columns, or with a damaged first line.
+// Whether `text` is a history with unknown columns, or with damaged first lines.
 bool ResemblesHistory(std::string_view text, const ReadOptions& options);
 
 // Whether the file has reads, and none of them has an answer.

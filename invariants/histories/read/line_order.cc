@@ -63,7 +63,7 @@ absl::Status FillTimes(const PackedRecords& records, const ReadOptions& options,
   std::map<std::uint32_t, std::vector<PlacedRecord*>> processes;
   for (PlacedRecord& place : places) processes[place.process].push_back(&place);
   for (const auto& [process, lines] : processes) {
-    if (FillTimes(lines, options.tie_order == 0U)) continue;
+    if (FillTimes(lines, options.shortens_untimed)) continue;
     Record record;
     records.Read(lines.front()->record, record);
     return InLine(record.line,

@@ -501,7 +501,7 @@ absl::Status ReadCall(const CallFields& fields, const ReadOptions& options, Reco
                           (HasStatus(ending) || (reads && HasAnswer(end)));
   if (lacks_time) Count(kMissingTimes, passed_over);
   if (reads && (end.type != "ok" || !*has_returned)) Count(kUnansweredReads, passed_over);
-  if (lacks_time && options.tie_order == 0U) {
+  if (lacks_time && options.shortens_untimed) {
     end.time = invocation.time;
   } else if (!*has_returned) {
     // A failed operation did not happen, so it needs no return time.

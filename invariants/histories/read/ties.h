@@ -9,8 +9,8 @@
 //           client. Scopes may be as small as the check allows: one key if it checks each key
 //           alone, and one client if it does not compare times across clients.
 //
-// An operation that lacks a time is as long as its client's other times allow. With order 0 it is
-// as short as possible.
+// An operation that lacks a time is as long as its client's other times allow. With
+// ReadOptions::shortens_untimed it is as short as possible.
 #ifndef STAMPEDE_HISTORIES_READ_TIES_H_
 #define STAMPEDE_HISTORIES_READ_TIES_H_
 

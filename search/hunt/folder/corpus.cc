@@ -13,7 +13,6 @@
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/upgrade.h"
 #include "stampede/hunt/process/limits.h"
-#include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/caveat_table.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
@@ -98,16 +97,19 @@ void NoteRun(const RunOutcome& run, CorpusVerdict& verdict) {
   }
 }
 
-// A finding stops at its last step, so code that answers no request would pass it. Returns whether
-// its clients still get no response if the run goes on, unless that is so on the baseline too.
-bool IsStuckAfterSteps(const ProtocolDriver& protocol, scenario::Scenario scenario,
-                       const internal::IsOldFailure& is_old) {
+// A finding stops at its last step, so code that answers no request would pass it. So its run goes
+// on until the clients have their responses, and must not fail then, unless the baseline does too.
+void NoteEnding(const ProtocolDriver& protocol, scenario::Scenario scenario,
+                const internal::IsOldFailure& is_old, CorpusVerdict& verdict) {
   scenario.expect = {};
   scenario.stops_midway = false;
-  const std::optional<Violation> violation =
-      internal::RunAttempt(protocol, scenario).value_or(internal::Attempt()).result.run.violation;
-  return violation.has_value() && violation->invariant == kProgressName &&
-         !(is_old && is_old(protocol, scenario, *violation));
+  const RunOutcome run =
+      internal::RunAttempt(protocol, scenario).value_or(internal::Attempt()).result.run;
+  if (!run.violation.has_value()) return NoteRun(run, verdict);
+  if (is_old && is_old(protocol, scenario, *run.violation)) return;
+  NoteUndecided(
+      R"(With "stops_midway": false, its scenario violates )" + run.violation->invariant + ".",
+      verdict);
 }
 
 // There is no short hunt, which could find another bug.
@@ -138,9 +140,8 @@ absl::StatusOr<CorpusVerdict> RecheckScenario(CorpusVerdict verdict, const Proto
   for (const internal::Caveat& caveat : EvidenceOf(rechecked).caveats) {
     if (caveat.kind != internal::CaveatKind::kStale) NoteUndecided(caveat.text, verdict);
   }
-  if (verdict.is_fixed() && !result->open_at_end.empty() && !result->ran_on &&
-      IsStuckAfterSteps(protocol, scenario, is_old))
-    NoteUndecided(R"(With "stops_midway": false, its scenario violates progress.)", verdict);
+  if (verdict.is_fixed() && !result->open_at_end.empty() && !result->ran_on)
+    NoteEnding(protocol, scenario, is_old, verdict);
   return verdict;
 }
 

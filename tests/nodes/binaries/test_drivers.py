@@ -94,9 +94,18 @@ def test_an_assertion_that_cannot_be_read_is_undecided(tmp_path, script):
         assert code == 4 and "may have failed" in " ".join(said.split()), said
 
 
-@pytest.mark.parametrize(("condition", "expected"), [(True, 0), (False, 4)])
-def test_a_line_that_is_cut_in_its_details(tmp_path, condition, expected):
-    line = line_of("always", condition, details="long")[:-5]
+@pytest.mark.parametrize(
+    ("whole", "expected"),
+    [
+        (line_of("always", True, details="long"), 0),
+        (line_of("always", False, details="long"), 4),
+        (line_of("always", False, hit=False, details="long"), 0),
+        (line_of("sometimes", False, details="long"), 0),
+        (json.dumps({"my_event": {"text": "long"}}), 0),
+    ],
+)
+def test_a_line_that_is_cut_in_its_details(tmp_path, whole, expected):
+    line = whole[:-5]
     option = cluster(tmp_path, f"printf '{line}' > $ANTITHESIS_SDK_LOCAL_OUTPUT; {IDLE}")
     code, said = hunt(option, runs=2)
     assert code == expected, said

@@ -152,6 +152,23 @@ def test_a_client_that_only_reads_raises_the_question_about_merging(tmp_path):
     assert [stampede(*words)[0] for words in readings(said)] == [1, 2]
 
 
+def test_a_question_about_the_merged_files_does_not_blame_one_of_them(tmp_path):
+    write(tmp_path, {"a.csv": table("1,get,k,0,1,2 1,put,k,5,3,4 1,get,k,6,7,8")})
+    write(tmp_path, {"b.csv": table("2,put,k,6,5,6")})
+    assert stampede("check", tmp_path)[0] == 2
+    assert stampede("check", tmp_path, "--merge", "--absent=0")[0] == 0
+
+
+def test_a_folder_may_have_only_a_history_with_another_extension(tmp_path):
+    write(tmp_path, {"run.ndjson": lines(events("1,put,k,5,1,2 1,get,k,5,3,4"))})
+    assert stampede("check", tmp_path)[0] == 0
+
+
+def test_a_missing_time_does_not_order_the_ties_of_other_rows():
+    rows = "1,put,a,1,1,2,ok 1,put,a,2,3,10,ok 2,get,a,1,10,12,ok 3,put,b,1,20,,ok"
+    assert check(table(rows, HEADER + ",status")) == 0
+
+
 def test_tests_that_share_a_client_are_independent(tmp_path):
     write(tmp_path, {f"{n}.csv": table(f"1,put,k,{n},{n},9 2,get,k,{n},20,30") for n in (1, 2)})
     assert stampede("check", tmp_path)[0] == 0
@@ -192,6 +209,8 @@ def test_other_files_neither_pass_nor_fail(tmp_path, name):
         ("run.ndjson", lines(events("1,get,a,5,1,2")), 1),
         ("own.jsonl", '{"stampede_history": 1}\n' + lines(events("1,get,a,5,1,2")), 1),
         ("cut.jsonl", 'ss": 1}\n' + lines(events("1,get,a,5,1,2")), 4),
+        ("banner.jsonl", "Starting\nConnected\n" + lines(events("1,get,a,5,1,2")), 4),
+        ("short.csv", table("put,5,1,2 put,6,3,4 get,5,5,6", "Verb,Load,Alpha,Omega"), 4),
         ("own.csv", table("1,get,a,5,1,2", "Who,Verb,Target,Load,Alpha,Omega"), 4),
     ],
 )

@@ -129,17 +129,21 @@ EDITS = os.environ["EDITS"].split()
 
 class Node(stampede.Node):
     def on_start(self):
-        self.values = {}
+        self.value = None
 
     def on_request(self, request):
         if "silent" in EDITS:
             return
-        value = self.values.get(request["key"])
+        if "throws-later" in EDITS:
+            return self.env.set_timer("later", 0.3)
         if request["type"] == "write" and "bug" not in EDITS:
-            self.values[request["key"]] = request["value"]
-        self.env.reply(request, value if request["type"] == "read" else None)
+            self.value = request["value"]
+        self.env.reply(request, self.value if request["type"] == "read" else None)
 
-stampede.serve(Node, name="t", workload="register", messages=[],
+    def on_timer(self, timer):
+        raise KeyError
+
+stampede.serve(Node, name="t", workload="register", messages=[], timers=["later"],
                faults=stampede.Faults(crashes=0, restarts=False))
 """
 
@@ -153,6 +157,7 @@ def test_code_that_answers_no_request_fixes_no_entry(tmp_path):
     for command in "prune", "hunt":
         code, said = call(tmp_path, *COMMANDS[command], edits="silent")
         assert code == 4 and "violates progress" in said, said
+        assert call(tmp_path, *COMMANDS[command], edits="throws-later")[0] == 4
     assert files(tmp_path) == before
     assert call(tmp_path, *COMMANDS["prune"])[0] == 0 and not files(tmp_path)
 

@@ -1,5 +1,6 @@
 """No output replaces an input, and no state that a command inherits changes its verdict."""
 
+import gzip
 import json
 import os
 import shutil
@@ -20,6 +21,8 @@ def inputs(tmp_path_factory):
     home = tmp_path_factory.mktemp("inputs")
     (home / "dir").mkdir()
     (home / "dir/s.json").write_text(json.dumps(SCENARIO))
+    (home / "packed").mkdir()
+    (home / "packed/s.json.gz").write_bytes(gzip.compress(json.dumps(SCENARIO).encode()))
     (home / "profile.json").write_text("{}")
     (home / "script").write_text("save dir/s.json\n")
     replay = "replay dir/s.json --trace=t.jsonl --history=dir/h.jsonl"
@@ -42,6 +45,7 @@ def contents(folder):
         "check dir --convert=dir/h.jsonl",
         "run dir/s.json --trace=link",
         "run dir --trace=dir/s.json",
+        "run packed --trace=packed/s.json.gz",
         "replay dir/s.json --history=dir/s.json",
         "replay t.jsonl --scenario=t.jsonl",
         "replay t.jsonl --trace=new --scenario=./new",

@@ -262,7 +262,7 @@ class Terms(Ticking):
             "greets-first-with-a-number": {"Count": new},
             "greets-first-with-its-term": {"Count": new, "term": old},
             "tells-first-in-a-term": {"term": new},
-            "tells-first-in-a-view": {"view": new},
+            "tells-first-in-a-view": {"View": new},
             "tells-first-in-a-number": new,
             "tells-first-in-a-ballot": {"Ballot": 10 * new + 9},
             "tells-first-in-bytes": new.to_bytes(8, "big"),

@@ -371,8 +371,11 @@ bool DiffersIfMerged(const std::vector<HistoryInput>& group, const Evidence& sep
                      CheckOptions options) {
   if (group.size() < 2 || options.separate) return false;
   options.merge = options.check.verdict_only = true;
-  const Evidence merged = EvidenceOfCheck(CheckInput(MergeInputs("", group), options));
-  if (merged.refused > 0 && separate.violations + separate.refused > 0) return false;
+  const Checked checked = CheckInput(MergeInputs("", group), options);
+  const Evidence merged = EvidenceOfCheck(checked);
+  // Files that cannot be read together keep their violations. A question may still end in a pass.
+  const bool has_question = absl::IsFailedPrecondition(checked.judged.status());
+  if (merged.refused > 0 && separate.violations > 0 && !has_question) return false;
   return internal::Decide(merged).code != internal::Decide(separate).code;
 }
 

@@ -109,7 +109,9 @@ void AddOtherFiles(const std::string& folder, std::vector<std::string>& files) {
 
 void AddFolder(const std::string& folder, const ReadOptions& options, HistoryInputs& found) {
   auto list = ExpandPaths({folder}, {".jsonl", ".log", ".txt", ".edn", ".json", ".csv"});
-  if (!list.ok()) return found.errors.push_back(std::string(list.status().message()));
+  const std::string if_empty = list.ok() ? folder + ": there is no history among its files"
+                                         : std::string(list.status().message());
+  if (!list.ok()) list = FileList();
   AddOtherFiles(folder, list->files);
   const std::size_t before = found.inputs.size() + found.unreadable.size();
   const auto usual = FindUsualHistories(list->files);
@@ -135,8 +137,7 @@ void AddFolder(const std::string& folder, const ReadOptions& options, HistoryInp
     if (kind == FileInFolder::kOther) found.others.push_back(file);
   }
   for (const std::string& error : list->unread) found.errors.push_back(error);
-  if (found.inputs.size() + found.unreadable.size() == before)
-    found.errors.push_back(folder + ": there is no history among its files");
+  if (found.inputs.size() + found.unreadable.size() == before) found.errors.push_back(if_empty);
 }
 
 }  // namespace
