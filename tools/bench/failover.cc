@@ -42,6 +42,8 @@ const bool kHeartbeat = Lists("EDIT", "heartbeat");
 }  // namespace
 
 struct Failover {
+  // A node stores a term only with a vote.
+  static constexpr Guarantees kWaives = {Guarantee::kDurableTerm};
   struct Ask {
     std::uint64_t term = 0;
     STAMPEDE_FIELDS(Ask, term)
