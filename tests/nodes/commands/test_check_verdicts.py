@@ -146,7 +146,9 @@ def test_it_asks_if_files_with_different_clients_have_another_verdict_together(
 
 
 def test_a_client_that_only_reads_raises_the_question_about_merging(tmp_path):
-    write(tmp_path, {"a.csv": table("1,put,k,5,1,2 1,put,k,6,3,4"), "b.csv": table("2,get,k,5,7,8")})
+    write(
+        tmp_path, {"a.csv": table("1,put,k,5,1,2 1,put,k,6,3,4"), "b.csv": table("2,get,k,5,7,8")}
+    )
     code, said = stampede("check", tmp_path)
     assert code == 2 and "--initial" not in said, said
     assert [stampede(*words)[0] for words in readings(said)] == [1, 2]
