@@ -5,12 +5,13 @@ hunts it, and so does `hunt` in a test.
 """
 
 from stampede._declarations import Clocks, Faults, Leaders, Role, Versions
-from stampede._env import Disk, Env, Error, Message, Request, Timer
+from stampede._env import CONNECTION_BROKE, Disk, Env, Error, Message, Request, Timer
 from stampede._run import LOST, Call, Draw, Operations, Run, Violation
 from stampede._serve import Node, serve
 from stampede._testing import find, hunt, run
 
 __all__ = [
+    "CONNECTION_BROKE",
     "LOST",
     "Call",
     "Clocks",

@@ -5,12 +5,16 @@ import contextlib
 import json
 import math
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Literal, NamedTuple, TypedDict
+from typing import Any, Final, Literal, NamedTuple, TypedDict
 
 from stampede._step import Process, step
 from stampede._values import encode, encode_with_sets, exact
 
 _UNCHANGED: Any = object()
+
+# List it in `messages`, and a node on an ordered network receives a message of this type from a
+# peer when their connection breaks.
+CONNECTION_BROKE: Final = "ConnectionBroke"
 
 
 def _encode(value: Any, encoder: Callable[[Any], str] = encode) -> str:
@@ -247,6 +251,8 @@ class Env:
 
         Reports show the result of `describe` in place of bytes. It is called only in verbose steps.
         """
+        if type == CONNECTION_BROKE:
+            step.refuse(ValueError(f"only Stampede sends {type}"))
         effect: dict[str, Any] = {"do": "send", "to": to, "type": type}
         if isinstance(body, (bytes, bytearray, memoryview)):
             effect["bytes"] = base64.b64encode(body).decode()

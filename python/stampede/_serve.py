@@ -11,6 +11,7 @@ import zlib
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, Literal, TypeVar
 
+from stampede._contract import check_function, check_node
 from stampede._declarations import Clocks, Faults, Leaders, Role, Versions
 from stampede._env import Env, Message, Request, Timer
 from stampede._questions import Questions, sees_whole_run
@@ -100,11 +101,6 @@ Promise = Literal[
     "strong-snapshot-isolation",
     "strict-serializable",
 ]
-
-
-def _is_deferred(function: Callable[..., object]) -> bool:
-    kinds = (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
-    return any(kind(one) for kind in kinds for one in (function, inspect.unwrap(function)))
 
 
 def _name_of(check: Callable[..., object]) -> str:
@@ -232,22 +228,24 @@ def serve(
         sys.exit("stampede: Python's -O would disable the node's assertions")
     if node_class is Node:  # a model of binaries; the guards would watch this package
         node_class = type("Node", (node_class,), {"__module__": "__main__"})
-    handlers = ("on_start", "on_message", "on_timer", "on_request", "on_synced")
     own = workload if isinstance(workload, Operations) else None
+    for kind, functions in (("invariant", invariants), ("condition", eventually or {})):
+        for check in functions:
+            check_function(f"the {kind} {_name_of(check)}", check, ["nodes"], ["nodes", "run"])
+    if own is not None:
+        check_function("Operations.draw", own.draw, ["draw"])
+        if own.step is not None:
+            check_function("Operations.step", own.step, ["state", "type", "operands", "answer"])
     all_checks = [*invariants, *(eventually or {})]
     questions = Questions({_name_of(check): check for check in all_checks}, own)
-    for function in (*(getattr(node_class, name) for name in handlers), *questions.functions):
-        if _is_deferred(function):
-            sys.exit(
-                f"stampede: {function.__name__} is async or yields, so a call would not run it."
-                " Make it a plain function"
-            )
     _start_again()
     from stampede._server import Server  # the first start is spared its imports
 
     if len(set(map(_name_of, all_checks))) < len(all_checks):
         sys.exit("stampede: two invariants have the same name")
     sources = _sources()
+    types = [*own.writes, *own.reads] if own else []
+    check_node(node_class, [*(messages or ()), *(timers or ()), *types], _paths_of_project(sources))
     hello: dict[str, Any] = {
         "version": 1,
         "name": name,
