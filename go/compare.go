@@ -7,7 +7,6 @@ package stampede
 
 import (
 	"bytes"
-	"encoding"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -195,11 +194,7 @@ func (made shapes) fill(s *shape, value reflect.Value) {
 	}
 }
 
-func hasOwnJSON(of reflect.Type) bool {
-	methods := reflect.PointerTo(of)
-	return methods.Implements(reflect.TypeOf(new(json.Marshaler)).Elem()) ||
-		methods.Implements(reflect.TypeOf(new(encoding.TextMarshaler)).Elem())
-}
+func hasOwnJSON(of reflect.Type) bool { return isMarshaler(reflect.PointerTo(of)) }
 
 func digits(number reflect.Value) string {
 	switch {
@@ -233,6 +228,7 @@ type field struct {
 	index  int
 	name   string
 	hidden bool
+	tagged bool // with `json:"-"`
 }
 
 var fields = map[reflect.Type][]field{}
@@ -247,7 +243,8 @@ func fieldsOf(of reflect.Type) []field {
 		case one.Type == reflect.TypeOf(&Env{}) || one.PkgPath == "time" && one.Type == reflect.TypeOf(time.UTC):
 		case one.Type == reflect.TypeOf(&sync.Mutex{}).Elem() || one.Type == reflect.TypeOf(&sync.RWMutex{}).Elem():
 		default:
-			all = append(all, field{i, one.Name, !one.IsExported() && !one.Anonymous || one.Tag.Get("json") == "-"})
+			tagged := one.Tag.Get("json") == "-"
+			all = append(all, field{i, one.Name, !one.IsExported() && !one.Anonymous || tagged, tagged})
 		}
 	}
 	if !known {

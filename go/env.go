@@ -94,7 +94,9 @@ func (e effect) text(key, text string) effect {
 	return e
 }
 
-// An Env is the world of one node. Values are encoded as by json.Marshal, at once.
+// An Env is the world of one node. Values are encoded as by json.Marshal, at once. An
+// unexported field that is not zero in a message, on the disk or in a sync's token is a finding,
+// unless it has the tag `stampede:"-"` or `json:"-"`.
 type Env struct {
 	ID          int
 	Nodes       int              // they are numbered from 0
@@ -188,16 +190,18 @@ func declared(all map[string]bool, what, name string) bool {
 }
 
 // Send sends a message. It leaves when the syncs before it are done.
-func (e *Env) Send(to int, messageType string, body any) { e.send(to, messageType, encode(body)) }
+func (e *Env) Send(to int, messageType string, body any) {
+	e.send(to, messageType, encodeWhole(body, carried))
+}
 
 // SendAtOnce sends a message that does not wait for a sync.
 func (e *Env) SendAtOnce(to int, messageType string, body any) {
-	e.send(to, messageType, encode(body)).raw("at_once", []byte("true"))
+	e.send(to, messageType, encodeWhole(body, carried)).raw("at_once", []byte("true"))
 }
 
 // Broadcast sends to all Peers.
 func (e *Env) Broadcast(messageType string, body any) {
-	text := encode(body)
+	text := encodeWhole(body, carried)
 	for _, peer := range e.Peers {
 		e.send(peer, messageType, text)
 	}
@@ -214,6 +218,9 @@ func (e *Env) SendBytes(to int, messageType string, bytes []byte, describe func(
 }
 
 func (e *Env) send(to int, messageType string, body []byte) effect {
+	if messageType == ConnectionBroke {
+		current.refuse("only Stampede sends "+ConnectionBroke, "")
+	}
 	return e.begin("send").number("to", int64(to)).text("type", messageType).raw("body", body)
 }
 
@@ -275,7 +282,7 @@ func (e *Env) Reply(request Request, value any) {
 	case Kafka:
 		value = withoutNil(value)
 	case UniqueIDs, "": // any JSON is an id, or the answer of an own operation
-		value = JSON(encodeWhole(value))
+		value = JSON(encodeWhole(value, judged))
 	}
 	text := encode(value)
 	e.reply(request).raw("value", text)
@@ -480,7 +487,7 @@ func (d *Disk) Put(key string, value any) {
 	if !utf8.ValidString(key) {
 		current.refuse("the key of a record is not UTF-8, so a restart would find another", "Encode it, as with hex.EncodeToString.")
 	}
-	text := encode(value)
+	text := encodeWhole(value, carried)
 	d.write(func() {
 		d.env.begin("put").text("key", key).raw("value", text)
 		d.records[key] = text
@@ -497,7 +504,7 @@ func (d *Disk) Erase(key string) {
 
 // Append adds an entry to the log.
 func (d *Disk) Append(entry any) {
-	text := encode(entry)
+	text := encodeWhole(entry, carried)
 	d.write(func() {
 		d.env.begin("append").raw("value", text)
 		d.log = append(d.log, text)
@@ -565,7 +572,7 @@ func (d *Disk) Sync() { d.sync() }
 
 // SyncThen is like Sync. The node, which must be a [Syncer], gets the token when the sync is done.
 func (d *Disk) SyncThen(token any) {
-	text := encode(token)
+	text := encodeWhole(token, carried)
 	if string(text) == "null" {
 		text = []byte(nilToken)
 	}

@@ -51,7 +51,7 @@ func (a Answer) Is(value any) bool {
 		return true
 	}
 	text := orNull(string(a.Value))
-	return sameAnswer(decoded(text), decoded(encodeWhole(value))) || decodesTo(text, value)
+	return sameAnswer(decoded(text), decoded(encodeWhole(value, judged))) || decodesTo(text, value)
 }
 
 // decodesTo finds the equal values whose JSON differs: in nil and empty bytes, or in a field with the
@@ -105,16 +105,6 @@ func sameAnswer(a, b any) bool {
 	return a == b
 }
 
-// encodeWhole encodes what a check will judge, and refuses a value whose JSON would lose a field.
-func encodeWhole(value any) []byte {
-	text := encode(value)
-	if (shapes{}).of(reflect.ValueOf(value)).hides {
-		current.refuse(fmt.Sprintf("a %T has a field that its JSON leaves out, so no check would see it", value),
-			"Export the field, or tag it with `stampede:\"-\"` if it does not matter.")
-	}
-	return text
-}
-
 func (o *Operations) declare(hello map[string]any) {
 	types := []map[string]any{}
 	for i, name := range append(o.Writes[:len(o.Writes):len(o.Writes)], o.Reads...) {
@@ -129,7 +119,7 @@ func (o *Operations) declare(hello map[string]any) {
 func (o *Operations) draw(given *input) {
 	current.rand.Seed(int64(given.Random))
 	rand.Seed(int64(given.Random))
-	operands := encodeWhole(o.Draw(Draw{given.Type, given.Client, given.Unique, given.Recent, current.rand}))
+	operands := encodeWhole(o.Draw(Draw{given.Type, given.Client, given.Unique, given.Recent, current.rand}), judged)
 	current.begin("return").raw("value", operands)
 }
 

@@ -2,7 +2,6 @@ package stampede
 
 import (
 	"errors"
-	"fmt"
 	"time"
 )
 
@@ -170,28 +169,4 @@ func violate(name string, err error) {
 			raw("nodes", encode(append([]int{}, facts.Nodes...))).
 			raw("steps", encode(append([]int64{}, facts.Steps...)))
 	}
-}
-
-// validate finds the checks that would never be called.
-func (p Protocol[N]) validate() error {
-	for _, one := range p.Invariants {
-		if (one.Check == nil) == (one.CheckRun == nil) {
-			return fmt.Errorf("the invariant %q needs either Check or CheckRun", one.Name)
-		}
-	}
-	for _, one := range p.Eventually {
-		if one.Check == nil {
-			return fmt.Errorf("the condition %q has no Check", one.Name)
-		}
-	}
-	if p.Lease != 0 && p.Lease.Microseconds() == 0 {
-		return fmt.Errorf("the Lease is %v: multiply it by a unit, such as time.Millisecond", p.Lease)
-	}
-	if p.Operations != nil && (p.Operations.Draw == nil || p.Workload != "") {
-		return fmt.Errorf("Operations need a Draw function, and cannot be combined with a Workload")
-	}
-	if p.Operations != nil && (p.Operations.Initial == nil) != (p.Operations.Step == nil) {
-		return fmt.Errorf("a model needs both Initial and Step")
-	}
-	return nil
 }

@@ -88,6 +88,10 @@ type Message struct {
 	Bytes []byte
 }
 
+// ConnectionBroke is a type of message without a body. List it in Protocol.Messages, and a node on an
+// ordered network receives it from a peer when their connection breaks.
+const ConnectionBroke = "ConnectionBroke"
+
 // A Timer has expired. It has a Key if it was set with [Env.SetKeyedTimer].
 type Timer struct {
 	Name string

@@ -1,5 +1,5 @@
 // The nodes of own.py, whole_run.py and workloads.py in Go. The arguments are those of the script,
-// after its name.
+// after its name. streams.go has no script.
 package main
 
 import (
@@ -20,5 +20,5 @@ func (quiet) OnTimer(stampede.Timer)     {}
 func (quiet) OnRequest(stampede.Request) {}
 
 func main() {
-	map[string]func(){"own": serveBank, "whole_run": serveWholeRun, "workloads": serveWorkload}[os.Args[1]]()
+	map[string]func(){"own": serveBank, "whole_run": serveWholeRun, "workloads": serveWorkload, "streams": serveStreams}[os.Args[1]]()
 }
