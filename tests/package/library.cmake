@@ -86,7 +86,26 @@ file(GLOB_RECURSE object ${work}/demo/*main*.o)
 list(FILTER object INCLUDE REGEX "/main(\\.cc)?\\.o$")
 file(TIMESTAMP ${object} before "%s.%f")
 replace(${library} "${check}" "${broken_check}")
+if(LANGUAGE STREQUAL rust)  # a second node in the same program saves a build
+  replace(src/main.rs "fn main() {" [[
+struct Slip;
+impl stampede::Node for Slip {
+    fn start(_: &[&[u8] ]) -> Self { Slip }
+    fn receive(&mut self, _: usize, _: &[u8]) {}
+    fn tick(&mut self) {}
+    fn propose(&mut self, _: &str) -> bool { false }
+    fn status(&self, _: &mut stampede::Status) {}
+    fn act(&mut self, _: &str, _: Option<usize>) -> bool { false }
+}
+fn main() {
+    if std::env::var("SLIP").is_ok() { stampede::main::<Slip>() }]])
+endif()
 run(${build})
+if(LANGUAGE STREQUAL rust)
+  set(ENV{SLIP} 1)
+  expect(1 "VIOLATION[^\n]*declares `actions` if the node has `fn act`" hunt --seed 1 --no-shrink)
+  unset(ENV{SLIP})
+endif()
 file(TIMESTAMP ${object} after "%s.%f")
 if(NOT before STREQUAL after)
   message(FATAL_ERROR "an edit of the library has compiled C++")
@@ -132,9 +151,21 @@ if(LANGUAGE STREQUAL c)
     run(${build})
   endforeach()
   expect(1 "writes with another" ${compare})
-  file(WRITE ${work}/demo/node.c "${plain}")
-  run(${build})
   expect(2 "STAMPEDE_LASTING_FAULTS" hunt --faults crash)
+
+  # An optional function needs its macro, and its signature.
+  file(WRITE ${work}/demo/node.c "${plain}bool node_read(void* node, stampede_bytes command) { return node_propose(node, command); }\n")
+  run(${build})
+  expect(2 "node_read is never called: #define STAMPEDE_READS" hunt)
+  file(WRITE ${work}/demo/node.c "${plain}")
+  file(WRITE ${work}/demo/slips.c [[#include "stampede/hosted/library/api.h"
+bool node_act(void* node, const char* action);
+void synced(uint64_t token) { stampede_sync(synced, token); }
+]])
+  block()
+    set(program cc)
+    expect(1 "error: conflicting types for [^ ]*node_act.*error: [^\n]*(_Generic|generic association)" -fsyntax-only -I${PREFIX}/include slips.c)
+  endblock()
 
   # A command that is applied twice violates a guarantee that the project does not name.
   replace(node.c "  return standin_propose(" "  standin_propose(node, command.data, command.size);\n  return standin_propose(")

@@ -50,18 +50,16 @@ void node_status(void* node, stampede_status* status);
 // Frees the node, after a crash or at the end of a run. Nothing that it sends or stores counts.
 void node_free(void* node);
 
-// --- Your optional functions. Include config.h before this header ---
+// --- Your optional functions. Define each if and only if config.h has its macro ---
 
-#ifdef STAMPEDE_ACTIONS
+// With STAMPEDE_ACTIONS.
 // An operator asks this node for one of the declared actions. `target` is a node if the action was
 // declared with NODE, and otherwise -1. Returns whether the library has accepted it.
 bool node_act(void* node, const char* action, int target);
-#endif
-#ifdef STAMPEDE_READS
+// With STAMPEDE_READS.
 // Takes the place of node_propose for a command that only reads. Call stampede_serve_read when the
 // library allows it, or propose the command. Returns false if the node refuses.
 bool node_read(void* node, stampede_bytes command);
-#endif
 
 // --- Stampede's functions ---
 
@@ -83,6 +81,14 @@ void stampede_clear_records(void);
 // Makes all records stored so far durable in the background: nothing waits for them any more. Calls
 // `synced` when they are, in the order of these calls, and then node_status.
 void stampede_sync(void (*synced)(void* node, uint64_t token), uint64_t token);
+#ifndef __cplusplus
+// Many C compilers only warn of a callback with another signature. The last two types are NULL's.
+// clang-format off
+#define stampede_sync(synced, ...)                                                         \
+  ((void)__extension__ _Generic((synced), void (*)(void*, uint64_t): 0, void*: 0, int: 0), \
+   stampede_sync(synced, __VA_ARGS__))
+// clang-format on
+#endif
 
 // Executes a committed command, and responds if this node has proposed it. Indexes must rise, from
 // the beginning of the log after each start. Entries of the library's own may be skipped, or

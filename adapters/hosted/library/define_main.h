@@ -253,14 +253,29 @@ extern "C" int stampede_library_main(
                                                           &stampede_end_of_rust_zeros);
   stampede::internal::SetLanguageOfNodes(stampede::internal::NodeLanguage::kRustLibrary);
 #else
+// Weak, so that main sees a function whose macro is missing. It would never be called.
+#ifndef STAMPEDE_READS
+#pragma weak node_read
+#endif
+#ifndef STAMPEDE_ACTIONS
+#pragma weak node_act
+#endif
 int main(int argc, char** argv) {
+  [[maybe_unused]] const auto refuse = [](const char* function, const char* macro) {
+    std::fprintf(stderr, "stampede: %s is never called: #define %s in config.h\n", function, macro);
+    return 2;
+  };
   stampede::hosted::internal::library_functions = {node_start,   node_receive, node_tick,
                                                    node_propose, node_status,  node_free};
 #ifdef STAMPEDE_READS
   stampede::hosted::internal::optional_functions.read = node_read;
+#else
+  if (node_read != nullptr) return refuse("node_read", "STAMPEDE_READS");
 #endif
 #ifdef STAMPEDE_ACTIONS
   stampede::hosted::internal::optional_functions.act = node_act;
+#else
+  if (node_act != nullptr) return refuse("node_act", "STAMPEDE_ACTIONS");
 #endif
   stampede::internal::SetLanguageOfNodes(stampede::internal::NodeLanguage::kCLibrary);
 #endif

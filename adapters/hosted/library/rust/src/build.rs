@@ -138,7 +138,12 @@ impl Config {
             ("ACTIONS", format!("{:?}", extras.actions.join(", "))),
         ];
         let lines = macros.map(|(name, value)| format!("#define STAMPEDE_{name} {value}\n"));
-        Ok(lines.concat() + "#include \"stampede/hosted/library/define_main.h\"\n")
+        Ok(format!(
+            "{}#include \"stampede/hosted/library/define_main.h\"\n\
+            extern \"C\" bool stampede_has_actions() {{ return {}; }}\n",
+            lines.concat(),
+            !extras.actions.is_empty()
+        ))
     }
 }
 

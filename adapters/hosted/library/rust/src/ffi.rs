@@ -5,6 +5,7 @@ use crate::{Node, Status};
 use std::ffi::{c_void, CStr, CString};
 use std::os::raw::{c_char, c_int};
 use std::os::unix::ffi::OsStringExt;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::Mutex;
 use std::{process, ptr, slice, str};
 
@@ -69,6 +70,7 @@ pub static SYNCED: Mutex<Option<Synced>> = Mutex::new(None);
 extern "C" {
     fn stampede_set_optional_functions(all: *const c_void);
     fn stampede_library_main(argc: c_int, argv: *mut *mut c_char, all: *const c_void) -> c_int;
+    fn stampede_has_actions() -> bool;
     pub fn stampede_id() -> c_int;
     pub fn stampede_nodes() -> c_int;
     pub fn stampede_send(to: c_int, kind: c_int, data: *const u8, size: usize);
@@ -103,12 +105,35 @@ pub fn int(number: usize) -> c_int {
     number.try_into().unwrap_or(c_int::MAX)
 }
 
+static HAS_DEFAULT_ACT: AtomicBool = AtomicBool::new(false);
+const UNUSED_ACT: &str = "build.rs declares `actions` if the node has `fn act`";
+
+pub fn default_act(action: &str) -> bool {
+    if action != UNUSED_ACT {
+        unimplemented!("build.rs declares the action {action}, so the node needs `fn act`")
+    }
+    HAS_DEFAULT_ACT.store(true, Relaxed);
+    false
+}
+
+/// Only a call can tell whether a type overrides a method. The default has no effect on the node.
+unsafe fn refuse_unused_act<N: Node>(mut node: N) -> N {
+    if !stampede_has_actions() {
+        node.act(UNUSED_ACT, None);
+        if !HAS_DEFAULT_ACT.load(Relaxed) {
+            stampede_fail(UNUSED_ACT.as_ptr(), UNUSED_ACT.len());
+        }
+    }
+    node
+}
+
 // After a panic Stampede makes no further call for that node.
 
 unsafe extern "C" fn start<N: Node>(records: *const Bytes, count: usize) -> *mut c_void {
     let records = slice_of(records, count).iter();
     let records: Vec<&[u8]> = records.map(|record| record.as_slice()).collect();
-    guard(|| Box::into_raw(Box::new(N::start(&records))).cast()).unwrap_or(ptr::null_mut())
+    let start = || refuse_unused_act(N::start(&records));
+    guard(|| Box::into_raw(Box::new(start())).cast()).unwrap_or(ptr::null_mut())
 }
 
 unsafe extern "C" fn receive<N: Node>(node: *mut c_void, from: c_int, _: c_int, message: Bytes) {

@@ -31,7 +31,7 @@ pub trait Node {
     /// An operator asks this node for one of the actions in `build.rs`, which has a `target` if it
     /// was declared with `NODE`. Returns whether the library has accepted it.
     fn act(&mut self, action: &str, _target: Option<usize>) -> bool {
-        unimplemented!("build.rs declares the action {action}, so the node needs `fn act`")
+        ffi::default_act(action)
     }
     /// The records before the call of [`sync`] with this token are durable.
     fn synced(&mut self, _token: u64) {}
