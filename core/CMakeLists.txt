@@ -5,18 +5,18 @@ stampede_library(core PIC
     node_id.h number.h observation.h payload.h progress.h protocol.h ref.h replica_summary.h
     run_position.h sabotage.h shared_map.h show.h time.h versions.h violation.h
     calls/calls.h calls/object_store.h groups/layout.h
-    contract/byzantine.h contract/clients.h contract/faults.h contract/layouts.h contract/log.h contract/progress.h
-    contract/reports.h contract/setup.h
+    contract/adapter_traits.h contract/check.h contract/handler_check.h contract/literal.h
+    contract/protocol_members.h contract/table.h contract/unlisted_member.h
     internal/caveats.h internal/disk_edit.h internal/judged.h internal/message_text.h internal/step_rules.h
     internal/faults/hits.h internal/inherited_state.h internal/node_language.h internal/system_call.h internal/timer.h
-    internal/group_promises.h internal/handlers.h internal/hunt_contract_check.h internal/kinds.h internal/log_line.h
-    internal/member_probe.h internal/number_text.h internal/plain_text.h internal/protocol_access.h
-    internal/protocol_check.h internal/protocol_members.h internal/protocol_types.h internal/readable.h
+    internal/group_promises.h internal/handlers.h internal/kinds.h internal/log_line.h
+    internal/number_text.h internal/plain_text.h internal/protocol_access.h
+    internal/protocol_types.h internal/readable.h
     internal/same_bits.h internal/shared_rows.h internal/slips.h internal/suggest.h internal/time_text.h
     internal/type_name.h internal/unnamed.h internal/value_reader.h internal/value_writer.h internal/visit.h
     kv/service.h lies/change_one_field.h log/shared_log.h
     parts/composed.h parts/composed_promises.h parts/composed_step.h parts/composed_types.h parts/defects_with_parts.h
-    parts/forward.h parts/part.h parts/part_names.h
+    parts/forward.h parts/part.h parts/part_members.h parts/part_names.h
     reports/guarantees.h settings/setting_info.h
     wire/bytes.h wire/frame.h wire/older.h wire/record.h wire/schema.h wire/wire.h
   SOURCES

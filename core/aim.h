@@ -1,4 +1,4 @@
-// What a run tells the Aim of a protocol (core/contract/clients.h), and what the exam asks of it.
+// What a run tells the Aim of a protocol (docs/contract.md), and what the exam asks of it.
 #ifndef STAMPEDE_CORE_AIM_H_
 #define STAMPEDE_CORE_AIM_H_
 

@@ -94,7 +94,7 @@ ReplicaSet Connected(ReplicaSet among, int least, const Connectivity& connectivi
 ReplicaSet LastingLeaders(ReplicaSet core, ReplicaSet members, const Connectivity& connectivity,
                           std::span<const ReplicaSummary> summaries);
 
-// Progress conditions for P::CanProgress (core/contract/progress.h). docs/liveness.md has a picture
+// Progress conditions for P::CanProgress (docs/contract.md). docs/liveness.md has a picture
 // of each.
 //
 // A majority of `members` that are all in touch with each other, regardless of the leader. Suits

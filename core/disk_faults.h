@@ -62,26 +62,6 @@ struct FileFaults {
   bool lost_replies = false;
 };
 
-// Whether the nodes of P have a file system. Then P has two more members:
-//   static void SetFileFaults(Replica&, FileFaults);  // before each step
-//   // `left` holds the whole records that survive a crash. Adds the surviving parts of writes.
-//   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss,
-//                         std::uint64_t key, Durable& left);
-template <class P>
-inline constexpr bool kHasFiles = requires(typename P::Replica& replica) {
-  P::SetFileFaults(replica, FileFaults());
-};
-
-// Whether hunts make syncs of P's files fail, and whether P's nodes have sockets.
-template <class P>
-inline constexpr bool kSyncsFail = requires {
-  requires P::kSyncsFail;
-};
-template <class P>
-inline constexpr bool kHasSockets = requires {
-  requires P::kHasSockets;
-};
-
 }  // namespace stampede
 
 #endif  // STAMPEDE_CORE_DISK_FAULTS_H_

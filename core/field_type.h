@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "stampede/core/contract/unlisted_member.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
@@ -27,6 +28,7 @@ enum class FieldFault {
   kUnordered,  // iteration order differs from process to process
   kNamelessEnum,
   kNoFieldList,
+  kUnlisted,  // the struct has a member that its field list lacks
 };
 
 // A type that defines its own comparison, hash and text.
@@ -98,6 +100,8 @@ constexpr auto FindBadFieldIn() {
   } else if constexpr (HasFields<T>) {
     if constexpr ((std::same_as<T, Owner> || ... || std::same_as<T, Outer>)) {
       return GoodField();
+    } else if constexpr (HasUnlistedMember<T>()) {
+      return bad.template operator()<FieldFault::kUnlisted>();
     } else {
       using Fields = decltype(WithFields(std::declval<const T&>(), ListTypes()));
       return FindInList<Fields, T, Owner, Outer...>::Find();

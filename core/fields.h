@@ -151,7 +151,7 @@ constexpr bool AllFieldsEqual(const T& a, const T& b) {
   }
 
 // Names the members that the field list leaves out on purpose, such as a cache. Any other member
-// that the list lacks causes a warning: it is in no fingerprint, trace or comparison.
+// that the list lacks is a compile error: it would be in no fingerprint, trace or stored record.
 #define STAMPEDE_LEFT_OUT(...)                                           \
   [[maybe_unused]] static constexpr std::size_t kLeftOutMembers =        \
       ::stampede::CountFieldNames(#__VA_ARGS__);                         \

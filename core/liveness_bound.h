@@ -1,5 +1,5 @@
 // How long a cluster may take to recover after healing: see LivenessBound in
-// core/contract/progress.h.
+// docs/contract.md.
 #ifndef STAMPEDE_CORE_LIVENESS_BOUND_H_
 #define STAMPEDE_CORE_LIVENESS_BOUND_H_
 

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <type_traits>
 #include <variant>
@@ -32,6 +33,13 @@ inline constexpr bool kHearsOfBreaks = requires(Message& message) {
 };
 
 namespace internal {
+
+// The notice as a message, if the protocol asks for it. An adapter may specialize it.
+template <class Message>
+std::optional<Message> NoticeOfBreak() {
+  if constexpr (kHearsOfBreaks<Message>) return Message(ConnectionBroke());
+  return std::nullopt;
+}
 
 template <class P, class Type>
 constexpr bool ArrivesOnce() {

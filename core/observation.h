@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 
 #include "stampede/core/connectivity.h"
@@ -36,6 +37,10 @@ class WorldView {
   // The latest step in which the network has copied a message; 0 if there is none.
   static constexpr std::uint64_t kUnknown = ~std::uint64_t{0};
   virtual std::uint64_t LatestCopy() const { return kUnknown; }
+  // Nothing while a fault lasts, or if no check has asked the World to keep track.
+  virtual std::optional<Time> EndOfLatestFault() const { return std::nullopt; }
+  // Whether no message is in flight, and no running replica waits for a timer or its disk.
+  virtual bool HasNoEventLeft() const { return false; }
 
  protected:
   ~WorldView() = default;
@@ -71,11 +76,12 @@ struct Observation {
   std::uint16_t first_in_world = 0;  // the World's number of r0, which differs in a part
   ReplicaSet restarted = {};         // at least once in this run
   ReplicaSet byzantine = {};         // may lie in this run. Invariants see none of their steps
+  Duration clocks_ahead = {};        // an Eventually also asks what will hold if nothing happens
 
   // What the replica's own clock shows at `now`, the true time. Where no time passes, as in
   // `explore`, all clocks show that of the input.
   LocalTime ClockOf(NodeId id) const {
-    return world == nullptr ? input.now : world->ClockOf(InWorld(id));
+    return world == nullptr ? input.now : world->ClockOf(InWorld(id)) + clocks_ahead;
   }
   // Whether a sync of an earlier step is under way, so that a crash may undo some of its state.
   // effects.Syncs() tells of this step.
@@ -90,10 +96,13 @@ struct Observation {
   // The ids of the entries in `replicas` and `summaries`.
   ReplicaSet all_replicas() const { return ReplicaSet::First(replicas.size()); }
   ReplicaSet honest() const { return all_replicas() - byzantine; }
-  const typename P::Replica& replica() const { return replicas[node.index()]; }
+  // The replica that took the step; r0 if a client did.
+  const typename P::Replica& replica() const {
+    return replicas[node.is_client() ? 0 : node.index()];
+  }
   // REQUIRES: a client took the step.
   const ClientOf<P>& client() const { return clients[node.index()]; }
-  const ReplicaSummary& summary() const { return summaries[node.index()]; }
+  const ReplicaSummary& summary() const { return summaries[node.is_client() ? 0 : node.index()]; }
   const typename P::Replica& replica(NodeId id) const { return replicas[id.index()]; }
   const ReplicaSummary& summary(NodeId id) const { return summaries[id.index()]; }
 };

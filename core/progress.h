@@ -95,7 +95,7 @@ bool WithinFaultModel(const Cluster<P>& cluster, std::span<const typename P::Rep
 template <class P>
 ReplicaSet NewestMembers(std::span<const typename P::Replica> replicas,
                          std::span<const ReplicaSummary> summaries, ReplicaSet up) {
-  if constexpr (requires { P::MembersOf(replicas[0]); }) {
+  if constexpr (internal::has::MembersOf<P>) {
     ReplicaSet members;
     std::uint64_t newest = 0;
     for (const NodeId id : up) {
@@ -125,7 +125,8 @@ ReplicaSet NewestMembers([[maybe_unused]] const Cluster<P>& cluster,
       ReplicaSet members;
       if constexpr (kHasParts<P>) {
         members = internal::NewestVoters(summaries, up & group.members()) & group.members();
-        if (members.empty()) members = P::NewestMembersOf(cluster, group, replicas, up);
+        if (members.empty())
+          members = internal::kAdapterOf<P>.newest_members(cluster, group, replicas, up);
       } else {
         members = NewestMembers<P>(replicas, summaries, up & group.members()) & group.members();
       }

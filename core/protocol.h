@@ -23,18 +23,8 @@
 // A step changes only `self` and `out`. The same state and input must give the same result, on
 // every machine and in every process.
 //
-// Everything else is optional, and has a default. Read a file of core/contract/ when you need it:
-//
-//   setup.h      settings, timers, disks, planted defects
-//   clients.h    clients and their operations
-//   faults.h     the faults that the protocol survives
-//   progress.h   who must recover after the faults heal, and how soon
-//   reports.h    terms, leaders and coverage marks, which turn on standard checks
-//   log.h        a replicated log
-//   layouts.h    several roles and groups
-//   byzantine.h  replicas that lie
-//
-// Invariants are separate classes: see invariants/invariant.h.
+// Everything else is optional, and has a default. docs/contract.md lists all members. A member that
+// has one of those names and another signature is a compile error.
 #ifndef STAMPEDE_CORE_PROTOCOL_H_
 #define STAMPEDE_CORE_PROTOCOL_H_
 
@@ -45,22 +35,14 @@
 #include <variant>
 
 #include "absl/status/status.h"
-#include "stampede/core/cluster.h"             // IWYU pragma: export
-#include "stampede/core/contract/byzantine.h"  // IWYU pragma: export
-#include "stampede/core/contract/clients.h"    // IWYU pragma: export
-#include "stampede/core/contract/faults.h"     // IWYU pragma: export
-#include "stampede/core/contract/layouts.h"    // IWYU pragma: export
-#include "stampede/core/contract/log.h"        // IWYU pragma: export
-#include "stampede/core/contract/progress.h"   // IWYU pragma: export
-#include "stampede/core/contract/reports.h"    // IWYU pragma: export
-#include "stampede/core/contract/setup.h"      // IWYU pragma: export
+#include "stampede/core/cluster.h"  // IWYU pragma: export
+#include "stampede/core/contract/adapter_traits.h"
+#include "stampede/core/contract/check.h"
 #include "stampede/core/defect.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/input.h"
-#include "stampede/core/internal/hunt_contract_check.h"
 #include "stampede/core/internal/protocol_access.h"  // IWYU pragma: export
-#include "stampede/core/internal/protocol_check.h"
 #include "stampede/core/internal/protocol_types.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
@@ -68,21 +50,6 @@
 
 namespace stampede {
 
-// Instead of Step, P may define handlers: one overload for each message, and one for each other
-// kind of input. Their `context` also has the input's `now` and `entropy`. A node ignores inputs
-// that it has no handler for. A message that no node handles is a compile error. Each node type
-// (replica, kind of replica, client) can use either style. If it has both, Step is called.
-//
-// static void OnMessage(const StepContext<P>& context, Replica& self, NodeId from, const Add&,
-//                       Effects<P>& out)
-// static void OnStart(context, self, const Boot<P>& boot, out)
-// static void OnTimer(context, self, Timer timer, out)
-// static void OnSynced(context, self, SyncToken token, out)
-// static void OnInvoke(context, Client& self, const Invoke<P>& invoke, out)
-//
-// Replica may be a variant of several kinds, such as a master and servers. Step then takes the
-// variant, or has an overload for each kind.
-//
 // Types that carry data (Message's alternatives, Replica, Client, Config, Durable, Operation,
 // Result) have a field list or are among the field types listed in core/fields.h. The framework
 // always derives their equality, fingerprint, text and JSON.
@@ -97,9 +64,9 @@ namespace stampede {
 template <class P>
 concept Protocol = internal::MeetsContract<P>();
 
-// A protocol that can be hunted: it has the members to draw runs and to check its invariants.
+// A protocol that can be hunted. Any other can only run scenarios.
 template <class P>
-concept HuntedProtocol = Protocol<P> && internal::MeetsHuntContract<P>();
+concept HuntedProtocol = Protocol<P> && !internal::kLacksOperations<P>;
 
 }  // namespace stampede
 

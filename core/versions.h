@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "stampede/core/fields.h"
@@ -41,9 +42,10 @@ struct Versions {
   constexpr bool are_several() const { return oldest < newest; }
 };
 
+// Context needs the versions, and the table of the contract needs Context.
 template <class P>
 inline constexpr bool kHasVersions = requires {
-  P::kVersions;
+  typename std::bool_constant<P::kVersions.IsValid()>;
 };
 template <class P>
 inline constexpr Versions kVersionsOf = [] {

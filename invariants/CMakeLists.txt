@@ -1,10 +1,10 @@
 stampede_library(invariants
   HEADERS
     answers.h at_most_once.h client_history.h commit_order_witness.h converged.h decided_log.h durable_max.h
-    durable_term.h election_safety.h invariant.h invariant_set.h invariants_of.h key_value_history.h
+    durable_term.h election_safety.h functions.h invariant.h invariant_set.h invariants_of.h key_value_history.h
     key_value_invariants.h liveness.h log_agreement.h monotone_numbers.h outstanding_requests.h service_history.h
     same_states.h state_agreement.h timeliness.h
-    internal/catch_up.h internal/request_id.h internal/response_text.h
+    internal/catch_up.h internal/eventually_watch.h internal/invariant_members.h internal/request_id.h internal/response_text.h
     internal/first_index.h internal/leader_watch.h internal/part_checks.h
     linearizability/history.h linearizability/history_checker.h linearizability/history_of.h
     linearizability/linearizability.h linearizability/linearizable_as.h linearizability/log_states.h
@@ -18,7 +18,7 @@ stampede_library(invariants
     linearizability/internal/unique_register.h linearizability/internal/wrong_answer.h
   SOURCES
     liveness.cc
-    internal/catch_up.cc internal/first_index.cc internal/leader_watch.cc
+    internal/catch_up.cc internal/eventually_watch.cc internal/first_index.cc internal/leader_watch.cc
     linearizability/history_checker.cc linearizability/log_states.cc linearizability/value_table.cc
     linearizability/internal/conflict_search.cc linearizability/internal/offline_models.cc
     linearizability/internal/offline_search.cc linearizability/internal/own_search.cc

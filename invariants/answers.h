@@ -17,12 +17,6 @@
 
 namespace stampede {
 
-// Whether P has AnswerIn(), which identifies the messages that answer clients.
-template <class P>
-inline constexpr bool kNamesAnswers = kHasLog<P>&& requires(const typename P::Message& message) {
-  P::AnswerIn(message);
-};
-
 // Checks each answer when it is sent, even if its client never accepts it. The answer must equal
 // the specification's at the request's position in the decided log. Constant time per answer and
 // per decided operation. Answers to reads that are not in the log are left to Linearizability.
@@ -34,7 +28,7 @@ class Answers {
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
-  static constexpr bool kAsks = kNamesAnswers<P>;
+  static constexpr bool kAsks = internal::log_rows::has::AnswerIn<P>;
   static constexpr bool kFollowsGhostState = true;
 
   void Start(const Cluster<P>&) {

@@ -29,7 +29,7 @@ class CommitOrderWitness {
   static constexpr bool kIsShipped = true;
   static constexpr std::string_view kUnit = internal::kUnitOfAnswers;
   static constexpr bool kFollowsGhostState = true;
-  static constexpr bool kJudgesAnswers = kComparesEntries<P>;
+  static constexpr bool kJudgesAnswers = internal::log_rows::has::IsEntryOf<P>;
 
   void Start(const Cluster<P>&) {
     requests_.Start();
@@ -50,7 +50,7 @@ class CommitOrderWitness {
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) {
     if (!seen.node.is_client()) return Place(seen, ghost);
     [[maybe_unused]] Request* invoked = requests_.Learn(seen, latest_answered_);
-    if constexpr (kComparesEntries<P>) {
+    if constexpr (internal::log_rows::has::IsEntryOf<P>) {
       if (invoked != nullptr) invoked->call = std::get<Invoke<P>>(seen.input.event).operation;
     }
     for (const auto& item : seen.effects.items()) {
@@ -65,9 +65,8 @@ class CommitOrderWitness {
   }
 
  private:
-  using Requests =
-      OutstandingRequests<P,
-                          std::conditional_t<kComparesEntries<P>, OperationOf<P>, std::monostate>>;
+  using Requests = OutstandingRequests<
+      P, std::conditional_t<internal::log_rows::has::IsEntryOf<P>, OperationOf<P>, std::monostate>>;
   using Request = typename Requests::Request;
 
   // Records the log positions of the clients' newly decided operations.
@@ -77,7 +76,7 @@ class CommitOrderWitness {
       Request* request = requests_.Undecided(row);
       if (request == nullptr) continue;
       request->position = seen_rows_;
-      if constexpr (kComparesEntries<P>) {
+      if constexpr (internal::log_rows::has::IsEntryOf<P>) {
         if (!P::IsEntryOf(row.logged, request->call)) {
           return Violated(
               kInfo, seen,

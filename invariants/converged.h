@@ -49,7 +49,7 @@ template <class P>
 bool ConvergedAsOne(const Observation<P>& seen, ReplicaSet replicas) {
   if constexpr (kHasLog<P>) {
     return LogsConverged(seen, replicas);
-  } else if constexpr (requires { P::StateDigest(seen.replicas[0]); }) {
+  } else if constexpr (internal::has::StateDigest<P>) {
     return StatesConverged(seen, replicas);
   } else {
     return true;
@@ -63,7 +63,8 @@ bool Converged(const Observation<P>& seen, ReplicaSet replicas) {
     for (const ReplicaGroup group : seen.cluster.layout()) {
       if (!ConvergedAsOne(seen, replicas & group.members())) return false;
       if constexpr (kHasParts<P>) {
-        if (!P::PartsConverged(seen.cluster, group, seen.replicas, replicas)) return false;
+        if (!internal::kAdapterOf<P>.parts_converged(seen.cluster, group, seen.replicas, replicas))
+          return false;
       }
     }
     return true;

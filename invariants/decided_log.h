@@ -23,7 +23,7 @@ namespace stampede {
 template <class P>
 struct SpecificationOf;
 
-// P must have the log functions that core/contract/log.h lists: ChainAt, FirstHeld, OperationAt.
+// P must have the log functions that docs/contract.md lists: ChainAt, FirstHeld, OperationAt.
 //
 // A replica may execute operations and drop them from its log in the same step. They are then read
 // from another replica whose log is equal up to that point. If no replica holds them any more, the
@@ -107,7 +107,7 @@ class DecidedLog {
 
   // A replica that holds the operation that the stepping replica executed at `position`, or null.
   static const typename P::Replica* HolderOf(std::uint64_t position, const Observation<P>& seen) {
-    if constexpr (requires { P::FirstHeld(seen.replica()); }) {
+    if constexpr (internal::log_rows::has::FirstHeld<P>) {
       return HolderOfDropped(position, seen);
     } else {
       return &seen.replica();

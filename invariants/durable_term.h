@@ -112,7 +112,7 @@ class DurableTerm {
 
  private:
   using Term = std::pair<std::uint64_t, std::uint64_t>;  // epoch and term
-  static constexpr bool kDeclares = requires(const Cluster<P>& cluster) { P::KeepsTerm(cluster); };
+  static constexpr bool kDeclares = internal::has::KeepsTerm<P>;
   using Named = DurableMax<Term, /*kCountsSyncs=*/!kDeclares>;
 
   using Vote = std::pair<Term, std::optional<NodeId>>;
@@ -149,8 +149,8 @@ class DurableTerm {
   // Never more than the term at the end of the step. Null if it is not known.
   std::optional<Term> TermWhenSent(const Observation<P>& seen, const Item& item) const {
     const Term now = TermOf(seen);
-    if constexpr (requires { P::TermWhenSent(seen.replica(), item.index); }) {
-      const std::optional<Term> told = P::TermWhenSent(seen.replica(), item.index);
+    if (const auto term_when_sent = internal::kAdapterOf<P>.term_when_sent) {
+      const std::optional<Term> told = term_when_sent(seen.replica(), item.index);
       if (!told.has_value()) return std::nullopt;
       return std::min(now, TermOf(ReplicaSummary{.epoch = told->first, .term = told->second}));
     } else {
@@ -265,11 +265,8 @@ class DurableTerm {
 
   // The summary of a hosted or external node lags behind while it syncs, but its messages do not.
   static const ReplicaSummary& SummaryOf(const Observation<P>& seen) {
-    if constexpr (requires { P::LatestSummary(seen.replica()); }) {
-      return P::LatestSummary(seen.replica());
-    } else {
-      return seen.summary();
-    }
+    const auto latest = internal::kAdapterOf<P>.latest_summary;
+    return latest ? latest(seen.replica()) : seen.summary();
   }
   Term TermOf(const ReplicaSummary& summary) const {
     return {guarantees_.Declares(Guarantee::kTermsSpanEpochs) ? 0 : summary.epoch, summary.term};

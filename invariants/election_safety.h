@@ -89,9 +89,8 @@ class ElectionSafety {
     using enum Guarantee;
     if (guarantees_.Declares(kElectionSafety) || guarantees_.Declares(kTermsSpanEpochs))
       return true;
-    bool has_term = seen.summary().term > 0;
-    if constexpr (requires { P::ReportsTerm(seen.replica()); })
-      has_term = P::ReportsTerm(seen.replica());
+    const auto reports_term = internal::kAdapterOf<P>.reports_term;
+    const bool has_term = reports_term ? reports_term(seen.replica()) : seen.summary().term > 0;
     return has_term && guarantees_.IsOn(kElectionSafety);
   }
 

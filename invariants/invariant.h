@@ -1,37 +1,11 @@
-// The interface of invariants.
+// What invariants are written with. An invariant is one function (functions.h), or a class:
 //
-// An invariant is a class with
-//   static constexpr InvariantInfo kInfo;
-//   void Start(const Cluster<P>&);           // a run begins
-//   static constexpr Scope kScope;
-//   // A step was taken.
-//   std::optional<Violation> After(const Observation<P>&, const GhostState<P>&);
-// After() is called, in order, after every step that kScope covers. Its cost must be bounded by
-// what the step changed. The first violation ends the run. These members are optional:
-// - `bool Concerns(seen, ghost) const`: a cheap filter, called before After(). Examples:
-//   `seen.effects.SendsAnyOf<Vote>()`, `seen.summary().last != seen.before.last`.
-// - `bool undecided() const`: whether the invariant gave up checking in this run.
-// - `std::optional<Violation> AtEnd(seen, ghost)`: finishes a check that was put off. The run calls
-//   it once, unless a violation has ended it. `seen` shows its last step.
-// - `bool waits_for_reads() const`: a healed run goes on while this is true. `SetDemand(const
-//   LivenessDemand&)` tells the invariant before Start() how long healing may take.
-// - `static constexpr bool kJudgesAnswers = true`: the invariant holds the answers that clients get
-//   against what they asked. A hunt says so if none does. If it leaves some answers out,
-//   `std::uint64_t judged() const` counts the others.
-// - `static bool Counts(seen, ghost)` with `static constexpr std::string_view kUnit`, or
-//   `std::uint64_t compared() const` for comparisons of two nodes in this run: what the invariant
-//   really judges. A hunt says so if that, or the number of calls, stays 0. Unless the invariant is
-//   one of Stampede's (`kIsShipped`), a hunt that never calls it fails.
-// - `static constexpr bool kAsks`: false if the invariant does not apply to P; List() omits it.
-// - `std::string Describe(const GhostState<P>&) const`: a few words on its current state,
-//   for reports and the debugger. Hunts never call it.
+//   struct OneLeader {
+//     static constexpr InvariantInfo kInfo = {"one-leader", "no term has two leaders"};
+//     std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost);
+//   };
 //
-// An exhaustive search (explore/) must know what an invariant remembers about a run. An invariant
-// with data members lists them in a public STAMPEDE_FIELDS, like any other state. `static constexpr
-// bool kFollowsGhostState = true` declares that those in STAMPEDE_LEFT_OUT follow from the ghost
-// state. A hand-written `void AddTo(Hasher&) const` may replace the list; nothing checks that it is
-// complete. With none of these, the search assumes that the invariant remembers every step that it
-// has seen, in order. That is sound, but gives many more states.
+// Each run gets a new object. The first violation ends the run. docs/contract.md lists all members.
 #ifndef STAMPEDE_INVARIANTS_INVARIANT_H_
 #define STAMPEDE_INVARIANTS_INVARIANT_H_
 

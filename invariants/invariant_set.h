@@ -6,10 +6,12 @@
 #include <array>
 #include <bit>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -17,6 +19,8 @@
 #include "absl/base/attributes.h"
 #include "stampede/core/progress.h"
 #include "stampede/core/time.h"
+#include "stampede/invariants/functions.h"  // IWYU pragma: export
+#include "stampede/invariants/internal/invariant_members.h"
 #include "stampede/invariants/internal/part_checks.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/invariants/liveness.h"
@@ -30,9 +34,7 @@ struct ObservableStateOf {
   struct Type {};
 };
 template <class P>
-requires requires {
-  typename P::ObservableState;
-}
+requires internal::has::ObservableState<P>
 struct ObservableStateOf<P> {
   using Type = typename P::ObservableState;
 };
@@ -43,16 +45,22 @@ concept HasInvariantInfo = requires {
   I::kInfo;
 };
 template <class I>
-concept JudgesAnswers = requires {
-  requires I::kJudgesAnswers;
-};
+concept JudgesAnswers = invariant_rows::declared::kJudgesAnswers<I>;
+namespace invariant_has = invariant_rows::has;
 }  // namespace internal
 
 // Checks the invariants `Is` of protocol P in the order given, and then liveness. Those of P's
 // parts come before them. If one step violates several invariants, the first is reported.
 template <class P, class... Is>
 class InvariantSet {
+  static_assert((internal::CheckInvariant<Is, P>(), ..., true));
+  using Parts = typename internal::PartChecks<P>::Type;
+
  public:
+  // Whether the set, or that of a part, has an Eventually.
+  static constexpr bool kHasConditions =
+      (internal::PartChecks<P>::kHaveConditions || ... || internal::IsCondition<Is>);
+
   // Stands for the protocol's Effects::Assert calls. A violation is named after the failed claim.
   static constexpr InvariantInfo kAssertions = {"assertions", "the protocol's assertions hold"};
 
@@ -69,6 +77,11 @@ class InvariantSet {
     for (const InvariantInfo& info : Liveness<P>::List()) list.push_back(info);
     Timeliness<P>::List(list);
     return list;
+  }
+
+  // The members of the user's own invariant classes.
+  static void ListMembers([[maybe_unused]] std::vector<internal::ListedClass>& classes) {
+    (ListMembersOf<Is>(classes), ...);
   }
 
   // The names of the invariants that judge the answers that clients get.
@@ -103,9 +116,17 @@ class InvariantSet {
   static bool Has([[maybe_unused]] std::string_view name) {
     return ((Is::kInfo.name == name && Applies<Is>()) || ...);
   }
-  static bool IsOfLiveness(std::string_view name) { return stampede::IsOfLiveness(name); }
+  static bool IsOfLiveness(std::string_view name) {
+    return stampede::IsOfLiveness(name) || internal::PartChecks<P>::HasCondition(name) ||
+           HasCondition(name);
+  }
+  static bool HasCondition([[maybe_unused]] std::string_view name) {
+    return ((internal::IsCondition<Is> && Is::kInfo.name == name) || ...);
+  }
   // Whether a run has to come to an end by itself.
-  bool demands_liveness() const { return liveness_.DemandsAnything(); }
+  bool demands_liveness() const {
+    return liveness_.DemandsAnything() || AnyCondition([](const auto&) { return true; });
+  }
   // For the post-recovery check (sim/post_recovery/post_recovery_check.h).
   bool Demands(std::string_view name) const { return liveness_.Demands(InvariantInfo{name, ""}); }
   Agreement AgreementIn(const Observation<P>& seen) { return liveness_.AgreementIn(seen); }
@@ -142,14 +163,16 @@ class InvariantSet {
     LivenessDemand of_parts = demand;
     of_parts.guarantees = kGuaranteesOf<P>.With(demand.guarantees);
     ForEachPart(*this, [&](auto& part) { part.Start(cluster, of_parts, brief_); });
-    ForEachWithPlace(*this, [&]([[maybe_unused]] auto& invariant, std::size_t) {
-      if constexpr (requires { invariant.SetDemand(demand); }) invariant.SetDemand(demand);
+    ForEachWithPlace(*this, [&]<class I>(I& invariant, std::size_t) {
+      // Stampede's own reset themselves, and keep their memory for the next run.
+      if constexpr (!internal::IsShipped<I>) Renew(invariant);
+      if constexpr (internal::invariant_has::SetDemand<I>) invariant.SetDemand(demand);
       if constexpr (requires { invariant.LeaveStepsToMonotoneNumbers(); }) {
         if (Has("monotone-numbers")) invariant.LeaveStepsToMonotoneNumbers();
       }
+      if constexpr (internal::invariant_has::Start<I, P>) invariant.Start(cluster);
     });
     is_quiet_ = false;
-    std::apply([&](auto&... invariant) { (invariant.Start(cluster), ...); }, invariants_);
     liveness_.Start(demand);
     if constexpr (kBoundsLeaders<P>) timeliness_.Start(cluster);
   }
@@ -183,6 +206,7 @@ class InvariantSet {
     }
     if (!seen.healed || is_of_part_) return true;
     violation_ = liveness_.After(seen, scope == Scope::kState);
+    if (kHasConditions && !violation_.has_value()) violation_ = LookAtConditions(seen, false);
     if (kWatchesLeaders<P> && liveness_.settled()) {
       AskAboutLeaders(seen, [](auto& timeliness, const auto& group) {
         timeliness.NoteTime(group);
@@ -195,20 +219,55 @@ class InvariantSet {
   // The same for a step of a Byzantine replica. Only the time that has passed counts.
   [[gnu::cold]] bool CheckDeadlines(const Observation<P>& seen) {
     violation_ = liveness_.After(seen, /*changed=*/false);
+    if (!violation_.has_value()) violation_ = LookAtConditions(seen, false);
     return !violation_.has_value();
   }
   // REQUIRES: CheckAfterStep() was false.
   const Violation& violation() const { return *violation_; }
 
   bool settled() const {
-    return liveness_.settled() && (halted() || !waits_for_leader()) && !waits_for_reads();
+    return liveness_.settled() && (halted() || !waits_for_leader()) && !waits_for_reads() &&
+           !AnyCondition([](const auto& watch) { return watch.waits(); });
+  }
+  // Whether `test` holds of the watch of an Eventually that is on, also of one of a part.
+  template <class Test>
+  bool AnyCondition([[maybe_unused]] const Test& test) const {
+    bool any = false;
+    if constexpr (kHasConditions) {
+      any = InAnyPart([&](const auto& checks) { return checks.AnyCondition(test); });
+      ForEachEnabled(*this, [&]<class I>([[maybe_unused]] const I& invariant) {
+        if constexpr (internal::IsCondition<I>) any = any || test(invariant.watch);
+      });
+    }
+    return any;
+  }
+  // `is_final`: no event is left. The set of the whole protocol calls it for those of its parts.
+  std::optional<Violation> LookAtConditions([[maybe_unused]] const Observation<P>& seen,
+                                            [[maybe_unused]] bool is_final) {
+    std::optional<Violation> violation;
+    if constexpr (kHasConditions) {
+      // The first steps of a run are the starts of its nodes.
+      if (!is_of_part_ && seen.step < seen.replicas.size() + seen.clients.size()) return violation;
+      ForEachPart(*this, [&](auto& part) {
+        if (!violation.has_value()) violation = part.LookAtConditions(seen, is_final);
+      });
+      const auto moment = internal::CalmMomentOf(seen, seen.up, is_final);
+      ForEachEnabled(*this, [&]<class I>([[maybe_unused]] I& invariant) {
+        if constexpr (internal::IsCondition<I>) {
+          if (!violation.has_value())
+            violation = invariant.Look(moment, WithOwnSummaries(seen), ghost_);
+        }
+      });
+    }
+    return violation;
   }
   // Whether an invariant, also one of a part, needs the run to go on for its final reads.
   bool waits_for_reads() const {
     if (!kMayWaitForReads || is_quiet_ || halted()) return false;
     bool waits = InAnyPart([](const auto& checks) { return checks.waits_for_reads(); });
-    ForEachEnabled(*this, [&]([[maybe_unused]] const auto& invariant) {
-      if constexpr (requires { invariant.waits_for_reads(); }) waits |= invariant.waits_for_reads();
+    ForEachEnabled(*this, [&]<class I>([[maybe_unused]] const I& invariant) {
+      if constexpr (internal::invariant_has::waits_for_reads<I>)
+        waits |= invariant.waits_for_reads();
     });
     return waits;
   }
@@ -246,6 +305,7 @@ class InvariantSet {
     is_quiet_ = true;
     std::optional<Violation> violation = liveness_.WhenQuiet(seen);
     if (!violation.has_value()) violation = ConcludeLeaders(seen, /*for_ever=*/true);
+    if (!violation.has_value()) violation = LookAtConditions(seen, /*is_final=*/true);
     if (!violation.has_value() || violation->invariant != kProgressName || !waiting.has_value()) {
       return violation;
     }
@@ -265,7 +325,7 @@ class InvariantSet {
     const Observation<P>& own = WithOwnSummaries(seen);
     ForEachWithPlace(
         *this, [&]<class I>([[maybe_unused]] I& invariant, [[maybe_unused]] std::size_t place) {
-          if constexpr (requires { invariant.AtEnd(own, ghost_); }) {
+          if constexpr (internal::invariant_has::AtEnd<I, P>) {
             if (violation.has_value() || off_[place]) return;
             ++counts_[place].calls;
             counts_[place].nodes[0] |= seen.all_replicas().bits();
@@ -273,6 +333,10 @@ class InvariantSet {
           }
         });
     if (!violation.has_value() && !is_of_part_) violation = ConcludeLeaders(seen, false);
+    // The scenario of a finding ends with the last step. It does not wait to see that no other
+    // comes.
+    if (kHasConditions && !violation.has_value() && !is_of_part_ && seen.world != nullptr)
+      violation = LookAtConditions(seen, seen.clients_done && seen.world->HasNoEventLeft());
     return violation;
   }
 
@@ -302,7 +366,7 @@ class InvariantSet {
   std::uint64_t CountJudged(std::uint64_t answers) const {
     std::uint64_t most = 0;
     ForEachEnabled(*this, [&]<class I>(const I& invariant) {
-      if constexpr (requires { invariant.judged(); }) {
+      if constexpr (internal::invariant_has::judged<I>) {
         most = std::max<std::uint64_t>(most, invariant.judged());
       } else if constexpr (internal::JudgesAnswers<I>) {
         most = answers;
@@ -359,8 +423,6 @@ class InvariantSet {
   }
 
  private:
-  using Parts = typename internal::PartChecks<P>::Type;
-
   template <class Set, class F>
   static void ForEachPart([[maybe_unused]] Set& set, [[maybe_unused]] const F& f) {
     if constexpr (kHasParts<P>) std::apply([&](auto&... part) { (f(part), ...); }, set.parts_);
@@ -372,11 +434,8 @@ class InvariantSet {
     return any;
   }
 
-  template <class I>
-  static constexpr bool kWaitsForReads = requires(const I& invariant) {
-    invariant.waits_for_reads();
-  };
-  static constexpr bool kMayWaitForReads = (kHasParts<P> || ... || kWaitsForReads<Is>);
+  static constexpr bool kMayWaitForReads =
+      (kHasParts<P> || ... || internal::invariant_has::waits_for_reads<Is>);
   // Whether a client took the step, or the session of a part.
   bool IsOfReader(const Observation<P>& seen) const {
     bool is = seen.node.is_client();
@@ -385,12 +444,13 @@ class InvariantSet {
   }
 
   // The run follows the summaries of a part. The protocol's invariants judge its own.
-  static constexpr bool kHasTwoSummaries = requires { requires P::kHasTwoSummaries; };
+  static constexpr bool kHasTwoSummaries = internal::kAdapterOf<P>.has_two_summaries;
   void SummarizeOwn(const Observation<P>& seen) {
     if (seen.node.is_client()) return;
     ReplicaSummary& summary = own_summaries_[seen.node.index()];
     own_before_ = std::holds_alternative<Boot<P>>(seen.input.event) ? ReplicaSummary() : summary;
-    summary = P::SummarizeOwn(Context<P>(seen.cluster, seen.node), seen.replica());
+    summary =
+        internal::kAdapterOf<P>.summarize_own(Context<P>(seen.cluster, seen.node), seen.replica());
   }
   decltype(auto) WithOwnSummaries(const Observation<P>& seen) const {
     if constexpr (kHasTwoSummaries) {
@@ -429,35 +489,46 @@ class InvariantSet {
     std::array<std::uint64_t, 2> nodes = {};  // as bits: replicas, and the first 64 clients
   };
   template <class I>
-  static constexpr bool kIsShipped = requires {
-    requires I::kIsShipped;
-  };
+  static constexpr bool kHasUnit =
+      internal::invariant_has::Counts<I, P>&& internal::invariant_has::kUnit<I>;
+
   template <class I>
-  static constexpr bool kHasUnit = requires(const I& invariant, const Observation<P>& seen,
-                                            const GhostState<P>& ghost) {
-    I::kUnit;
-    invariant.Counts(seen, ghost);
-  };
+  static void Renew([[maybe_unused]] I& invariant) {
+    if constexpr (std::is_move_assignable_v<I>) {
+      invariant = I();
+    } else if constexpr (!std::is_empty_v<I>) {  // in a tuple, an empty one may overlap another
+      std::destroy_at(&invariant);
+      std::construct_at(&invariant);
+    }
+  }
+  template <class I>
+  static void ListMembersOf([[maybe_unused]] std::vector<internal::ListedClass>& classes) {
+    if constexpr (!internal::IsShipped<I>) {
+      classes.push_back(internal::ListMembers<I>("invariant " + std::string(I::kInfo.name),
+                                                 internal::invariant_rows::Table()));
+    }
+  }
 
   template <class I>
   void Count([[maybe_unused]] const I& invariant, std::size_t place,
              internal::JudgedSink sink) const {
     if (!Applies<I>()) return;
+    if constexpr (internal::IsCondition<I>) return sink(invariant.watch.Count(!off_[place]));
     const Counts& counts = counts_[place];
     bool any = false;
     const auto add = [&](std::string_view unit, std::uint64_t count, bool is_required = false) {
       sink({I::kInfo.name, unit, count, !off_[place], is_required});
       any = true;
     };
-    if constexpr (!kIsShipped<I>) {
+    if constexpr (!internal::IsShipped<I>) {
       add(internal::kUnitOfCalls, counts.calls, /*is_required=*/true);
       const int nodes = std::popcount(counts.nodes[0]) + std::popcount(counts.nodes[1]);
       add(internal::kUnitOfNodes, static_cast<std::uint64_t>(nodes));
     }
     if constexpr (kHasUnit<I>) add(I::kUnit, counts.units);
-    if constexpr (requires { invariant.judged(); })
+    if constexpr (internal::invariant_has::judged<I>)
       add(internal::kUnitOfAnswers, started_ ? invariant.judged() : 0);
-    if constexpr (requires { invariant.compared(); })
+    if constexpr (internal::invariant_has::compared<I>)
       add(internal::kUnitOfComparisons, started_ ? invariant.compared() : 0);
     if (!any) add("steps", counts.calls);
   }
@@ -476,21 +547,21 @@ class InvariantSet {
 
   template <class I>
   void Describe(const I& invariant, std::vector<std::pair<std::string, std::string>>& facts) const {
-    if constexpr (requires { invariant.Describe(ghost_); }) {
+    if constexpr (internal::invariant_has::Describe<I, P>) {
       if (Applies<I>()) facts.emplace_back(std::string(I::kInfo.name), invariant.Describe(ghost_));
     }
   }
 
   template <class I>
   static bool Applies() {
-    if constexpr (requires { I::kAsks; }) return I::kAsks;
+    if constexpr (internal::invariant_has::kAsks<I>) return I::kAsks;
     return true;
   }
 
   // The narrowest scope that covers this step. Invariants with a narrower kScope skip the step.
   Scope ScopeOf(const Observation<P>& seen) {
     if (seen.node.is_client()) return Scope::kAll;
-    if constexpr (!requires { typename P::ObservableState; }) {
+    if constexpr (!internal::has::ObservableState<P>) {
       return Scope::kState;
     } else {
       return ScopeOfReplica(seen);
@@ -523,7 +594,7 @@ class InvariantSet {
 
   template <class I>
   static bool GaveUp(const I& invariant) {
-    if constexpr (requires { invariant.undecided(); }) {
+    if constexpr (internal::invariant_has::undecided<I>) {
       return invariant.undecided();
     } else {
       return false;
@@ -538,26 +609,27 @@ class InvariantSet {
 
   template <std::size_t kIndex>
   ABSL_ATTRIBUTE_ALWAYS_INLINE bool IsBroken(const Observation<P>& seen, Scope scope) {
-    if (std::tuple_element_t<kIndex, std::tuple<Is...>>::kScope < scope || off_[kIndex]) {
+    using I = std::tuple_element_t<kIndex, std::tuple<Is...>>;
+    if (!internal::invariant_has::After<I, P> ||
+        internal::invariant_rows::declared::kScope<I> < scope || off_[kIndex])
       return false;
-    }
     auto& invariant = std::get<kIndex>(invariants_);
-    if constexpr (requires { invariant.Concerns(seen, ghost_); }) {
+    if constexpr (internal::invariant_has::Concerns<I, P>) {
       if (!invariant.Concerns(seen, ghost_)) [[likely]]
         return false;
     }
-    using I = std::tuple_element_t<kIndex, std::tuple<Is...>>;
     Counts& counts = counts_[kIndex];
     if constexpr (kHasUnit<I>) counts.units += invariant.Counts(seen, ghost_) ? 1 : 0;
-    if constexpr (!kHasUnit<I> || !kIsShipped<I>) ++counts.calls;
-    if constexpr (!kIsShipped<I>)
+    if constexpr (!kHasUnit<I> || !internal::IsShipped<I>) ++counts.calls;
+    if constexpr (!internal::IsShipped<I>)
       counts.nodes[seen.node.is_client() ? 1 : 0] |= std::uint64_t{1} << seen.node.index() % 64;
-    return Ask(invariant, seen);
+    if constexpr (internal::invariant_has::After<I, P>) return Ask(invariant, seen);
+    return false;
   }
 
   template <class I>
   ABSL_ATTRIBUTE_ALWAYS_INLINE bool Ask(I& invariant, const Observation<P>& seen) {
-    auto found = invariant.After(seen, ghost_);
+    std::optional<Violation> found = invariant.After(seen, ghost_);
     if (!found.has_value()) [[likely]]
       return false;
     Keep(*found);

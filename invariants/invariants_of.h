@@ -20,9 +20,7 @@ struct InvariantsOf {
   static constexpr bool kIsDefault = true;
 };
 template <class P>
-concept NamesInvariants = requires {
-  typename P::Invariants;
-};
+concept NamesInvariants = internal::has::Invariants<P>;
 template <NamesInvariants P>
 struct InvariantsOf<P> {
   using Type = typename P::Invariants;
@@ -65,9 +63,8 @@ struct SetOfList<P, InvariantList<Is...>> {
 
 // A part checks the summaries that it gives to the whole protocol.
 template <class P>
-concept ReportsTerms = kHasSummary<P> && !requires {
-  requires !P::kHasOwnSummary;
-};
+concept ReportsTerms = kHasSummary<P> && kAdapterOf<P>
+.has_own_summary;
 template <class P>
 using InvariantsOfReports =
     std::conditional_t<ReportsTerms<P>,

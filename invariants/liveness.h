@@ -192,10 +192,10 @@ class Liveness {
         return agreement;
       for (const ReplicaGroup group : seen.cluster.layout()) {
         const ReplicaSet members = core_ & group.members();
-        if constexpr (requires { P::StateDigest(seen.replicas[0]); })
+        if constexpr (internal::has::StateDigest<P>)
           agreement.Add(members, [&](NodeId id) { return P::StateDigest(seen.replica(id)); });
         if constexpr (kHasParts<P>)
-          P::AddDigestsOfParts(seen.cluster, group, seen.replicas, members, agreement);
+          kAdapter.add_digests(seen.cluster, group, seen.replicas, members, agreement);
       }
     }
     return agreement;
@@ -242,17 +242,11 @@ class Liveness {
   }
 
  private:
-  static constexpr bool kHasDigest = requires(const typename P::Replica& replica) {
-    P::StateDigest(replica);
-  }
-  || requires { requires P::kPartsConverge; };
+  static constexpr const internal::AdapterTraits<P>& kAdapter = internal::kAdapterOf<P>;
+  static constexpr bool kHasDigest = internal::has::StateDigest<P> || kAdapter.parts_converge;
   static constexpr bool kHasStability = kHasSummary<P> && !kRotatesLeaders<P>;
   static constexpr bool kComparesStates = kHasLog<P> || kHasDigest;
-  static constexpr bool kDeclaresAtRunTime = requires { P::DeclaresConvergence(); };  // external
-  static constexpr bool kHasDuties =
-      requires(const Context<P>& context, const typename P::Replica& replica) {
-    P::Pending(context, replica);
-  };
+  static constexpr bool kHasDuties = internal::has::Pending<P>;
   using Era = std::pair<std::uint64_t, std::uint64_t>;  // epoch and term
 
   void Begin(const Observation<P>& seen) {
@@ -297,12 +291,11 @@ class Liveness {
   }
 
   static bool DeclaresConvergence() {
-    if constexpr (kDeclaresAtRunTime) return P::DeclaresConvergence();
+    if (const auto declares = kAdapter.declares_convergence) return declares();
     return kComparesStates || kConverges<P>;
   }
-  static bool ReportsData([[maybe_unused]] const typename P::Replica& replica) {
-    if constexpr (kDeclaresAtRunTime) return P::ReportedDigest(replica).has_value();
-    return false;
+  static bool ReportsData(const typename P::Replica& replica) {
+    return kAdapter.declares_convergence && kAdapter.reported_digest(replica).has_value();
   }
   // Without `convergence`, a run still waits for what is declared, and halts if that does not come.
   bool IsOn(Guarantee one) const {
@@ -324,7 +317,7 @@ class Liveness {
     // kConverges is about `committed`. Otherwise only the states may be meant: a primary counts
     // reads as commits, and tells its backups only of writes.
     has_states_ = compares_states_ && !kConverges<P>;
-    if constexpr (kDeclaresAtRunTime) {
+    if (kAdapter.declares_convergence) {
       has_states_ = std::all_of(core_.begin(), core_.end(),
                                 [&](NodeId id) { return ReportsData(seen.replica(id)); });
     }
@@ -370,7 +363,8 @@ class Liveness {
   bool AwaitsQuestions([[maybe_unused]] const Observation<P>& seen) {
     if constexpr (kHasParts<P>) {
       if (!questions_.empty()) return false;
-      for (const auto& replica : seen.replicas) questions_.push_back(P::OpenQuestions(replica));
+      for (const auto& replica : seen.replicas)
+        questions_.push_back(kAdapter.open_questions(replica));
       GrantTime(seen.now);
     }
     return kHasParts<P>;
@@ -381,7 +375,7 @@ class Liveness {
       if (questions_.empty() || seen.connectivity->InTouchWith(id) != seen.connectivity->running())
         return false;
       const std::vector<std::uint64_t>& noted = questions_[id.index()];
-      for (const std::uint64_t open : P::OpenQuestions(seen.replica(id))) {
+      for (const std::uint64_t open : kAdapter.open_questions(seen.replica(id))) {
         if (std::find(noted.begin(), noted.end(), open) != noted.end()) return true;
       }
     }
@@ -464,7 +458,7 @@ class Liveness {
   // Whether the replica believes that it is a member of a group that a newer epoch has replaced.
   // Until it learns of that epoch, it cannot do the duties of a replaced replica.
   bool MissesEpoch(const Observation<P>& seen, NodeId id) const {
-    if constexpr (requires { P::MembersOf(seen.replicas[0]); }) {
+    if constexpr (internal::has::MembersOf<P>) {
       const ReplicaSummary& summary = seen.summary(id);
       if (!summary.member) return false;
       for (const NodeId other : core_) {

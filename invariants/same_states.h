@@ -52,8 +52,8 @@ class SameStates {
  private:
   // An adapter has the first, so that this check alone does not turn `convergence` on.
   static std::optional<std::uint64_t> DigestOf(const typename P::Replica& replica) {
-    if constexpr (requires { P::ReportedDigest(replica); }) {
-      return P::ReportedDigest(replica);
+    if constexpr (static_cast<bool>(internal::kAdapterOf<P>.reported_digest)) {
+      return internal::kAdapterOf<P>.reported_digest(replica);
     } else {
       return P::StateDigest(replica);
     }

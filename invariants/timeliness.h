@@ -143,7 +143,7 @@ class Timeliness<P, true> {
   }
 
   void NoteOperations([[maybe_unused]] const Observation<P>& seen) {
-    if constexpr (internal::kNames_MovesLeader<P>) {
+    if constexpr (internal::has::MovesLeader<P>) {
       const auto* invoke = std::get_if<Invoke<P>>(&seen.input.event);
       if (invoke != nullptr && P::MovesLeader(invoke->operation))
         moving_.emplace_back(seen.node, invoke->number);

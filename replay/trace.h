@@ -34,7 +34,7 @@ struct Behaviour {
   STAMPEDE_FIELDS(Behaviour, world, protocol)
 };
 // Increase this when a change in `sim/` alters recorded runs. For a change in a protocol, increase
-// the protocol's kBehaviour (core/contract/setup.h).
+// the protocol's kBehaviour (docs/contract.md).
 inline constexpr std::uint32_t kWorldBehaviour = 3;
 
 // When a held message was released: at the start of `window`, or after the role change that `input`

@@ -110,8 +110,7 @@ Vocabulary VocabularyOf() {
   static constexpr auto kStatuses = EnumNames(StatusOf<P>{});
   Vocabulary words{kMessages, kTimerNames<P>, kMarks, kStatuses, kHasSummary<P>, RolesOf<P>()};
   words.versions = kVersionsOf<P>;
-  if constexpr (requires { P::PosixProgram::kReplicas; })
-    words.only_replicas = P::PosixProgram::kReplicas;
+  words.only_replicas = internal::kAdapterOf<P>.only_replicas;
   return words;
 }
 

@@ -104,7 +104,7 @@ struct RunSettings {
   // What a client asks again is of the kind that it gave up: an answered read shows nothing of
   // writes.
   bool insist_alike = true;
-  bool aims = true;                // see Aim in core/contract/clients.h
+  bool aims = true;                // see Aim in docs/contract.md
   std::uint32_t version = 0;       // of each node until it is upgraded; 0: the newest
   std::uint32_t last_version = 0;  // upgrades go on up to this one; 0: up to the next
   bool insist_on_key = false;      // what a client asks again also has the key that it gave up

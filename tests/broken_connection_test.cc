@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "gtest/gtest.h"
+#include "stampede/core/parts/composed.h"
 #include "stampede/testing/gtest.h"
 
 namespace stampede::broken_connection_test {
@@ -28,6 +29,7 @@ struct Streams {
     std::map<NodeId, std::uint64_t> latest;  // on the connection to that peer
     STAMPEDE_FIELDS(Replica, sent, latest)
   };
+  using Invariants = InvariantSet<Streams>;
   using Now = StepContext<Streams>;
   using Out = Effects<Streams>;
 
@@ -53,6 +55,28 @@ struct Streams {
     if (now.config.defect != Defect::kDoesNotListen) self.latest.erase(from);
   }
 };
+
+// Only the part asks for the notice. In the second group it knows its peers by other numbers.
+struct Embeds {
+  using Inner = Part<Streams, "streams">;
+  static constexpr Network kNetwork = Network::kOrdered;
+  static constexpr LayoutRole kLayout[] = {{.name = "ring", .groups = 2, .size = 2}};
+  struct Config {
+    Inner::Config streams;
+    STAMPEDE_FIELDS(Config, streams)
+  };
+  using Message = NoMessages;
+  struct Replica {
+    Inner::Member streams;
+    STAMPEDE_FIELDS(Replica, streams)
+  };
+};
+struct Rings : Composed<Embeds, Embeds::Inner> {};
+
+TEST(ConnectionBroke, ReachesAPart) {
+  EXPECT_SURVIVES(Rings, {.runs = 200});
+  EXPECT_FINDS_EVERY_DEFECT(Rings, {.runs = 200});
+}
 
 TEST(ConnectionBroke, ComesBeforeEachGap) {
   const auto report = Hunt<Streams>({.runs = 1'500});

@@ -54,8 +54,7 @@ HeaderSet TreePathsIn(std::string_view text) {
   const auto root = std::filesystem::canonical(InTree());
   HeaderSet headers;
   for (const std::string& path : HeaderPathsIn(text)) {
-    // core/protocol.h includes the contract, and API.md says so.
-    if (!std::filesystem::exists(root / path) || path.starts_with("core/contract/")) continue;
+    if (!std::filesystem::exists(root / path)) continue;
     std::string shortest;  // a module may lie within another
     for (const auto& link : std::filesystem::directory_iterator(root / "include/stampede")) {
       const std::string folder = std::filesystem::relative(link.path(), root).string() + "/";

@@ -33,7 +33,7 @@ typed tests/nodes/maelstrom/challenges.py
 # Debian's redis-py has no annotations.
 for client in app/cli/templates/binary examples/redis; do typed --disable-error-code import $client/client.py; done
 for client in examples/{etcd,nats,postgresql,raft-service,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
-typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,lint,make_wheel,slowest_tests}.py
+typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,contract,lint,make_wheel,slowest_tests}.py
 typed tools/bench/findings/*.py tools/bench/findings/subjects/*.py
 typed tools/bench/{baseline,mutants,service_hunts}.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
 typed --disable-error-code import examples/payments/*.py

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""write_references.py STAMPEDE [FOLDER]: writes flags.md and faults.md from what STAMPEDE prints.
+"""write_references.py STAMPEDE [FOLDER]: writes flags.md and faults.md from what STAMPEDE prints,
+and contract.md from the table of the contract.
 
 FOLDER is docs/ by default. tests/nodes/commands/test_references.py fails if the pages there are
 out of date.
@@ -9,6 +10,8 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+
+import contract
 
 COLUMN = 28
 
@@ -126,6 +129,7 @@ def main():
     folder = Path(sys.argv[2]) if len(sys.argv) == 3 else Path(__file__).parent.parent / "docs"
     (folder / "flags.md").write_text(NOTE + flags(printed(command, "--help-all")))
     (folder / "faults.md").write_text(NOTE + faults(printed(command, "list", "faults")))
+    (folder / "contract.md").write_text(NOTE + contract.page())
 
 
 if __name__ == "__main__":

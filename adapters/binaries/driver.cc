@@ -146,7 +146,6 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
   table.name = table.title = ThePlan().name;
   table.has_disks = true;
   table.behaviour = static_cast<std::uint32_t>(SubKey(0, ThePlan().programs) >> 33);
-  table.slips = [] { return std::vector<std::string>(); };
   table.options = std::make_unique<ProtocolOptions<Binaries>>();
   table.values = std::make_unique<internal::ProtocolValues<Binaries>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };

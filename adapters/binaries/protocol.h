@@ -190,22 +190,12 @@ struct Binaries {
   using Result = harness::Result;
   using Aim = external::AimWithOwn<Binaries>;
 
-  static constexpr bool kHasSockets = true;
-  static constexpr bool kSyncsFail = true;
-
   static void Step(const Context<Binaries>& context, Replica& self, const Input<Binaries>& input,
                    Effects<Binaries>& out);
   static void Step(const Context<Binaries>& context, Client& self, const Input<Binaries>& input,
                    Effects<Binaries>& out);
   static void End(Replica& replica) { replica.node.reset(); }
   static bool KillProcesses(Replica& replica);
-  static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
-  static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
-    replica.stalls = {stalls, is_healed};
-  }
-  static std::vector<std::string> DescribeThreads(const Replica& replica) {
-    return WaitsIn(replica.node.get());
-  }
   static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
                         std::uint64_t key, Durable& left) {
     const hosted::internal::Disk& before = latest.disk.synced_before;
@@ -224,12 +214,32 @@ struct Binaries {
   static bool ReadsOnly(const Operation& operation);
 
   static void Vary(std::uint64_t key, Cluster<Binaries>& cluster, const FixedSettings& fixed);
-  // A shared start has the clocks of the cluster file, so a user who narrows them gets none.
-  static void ChooseStart(std::uint16_t start, auto& options) {
-    Config& config = options.cluster.config;
-    if (ThePlan().has_start && !config.strikes_start &&
-        options.clock_offset_max == ThePlan().budget.clocks.offset)
-      config.start = start;
+
+  // What the nodes of Maelstrom have in common with these.
+  template <class P>
+  static constexpr stampede::internal::AdapterTraits<P> TraitsOfPrograms() {
+    using Program = typename P::Replica;
+    return {.set_faults = [](Program& replica, FileFaults faults) { replica.faults = faults; },
+            .set_stalls =
+                [](Program& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
+                  replica.stalls = {stalls, is_healed};
+                },
+            .keep_parts = &KeepParts,
+            .describe_threads = [](const Program& replica) { return WaitsIn(replica.node.get()); }};
+  }
+  template <class P>
+  static constexpr stampede::internal::AdapterTraits<P> StampedeTraits() {
+    auto traits = TraitsOfPrograms<P>();
+    traits.syncs_fail = traits.has_sockets = true;
+    traits.kill_processes = &KillProcesses;
+    // A shared start has the clocks of the cluster file, so a user who narrows them gets none.
+    traits.choose_start = [](std::uint16_t start, RunOptions<P>& options) {
+      Config& config = options.cluster.config;
+      if (ThePlan().has_start && !config.strikes_start &&
+          options.clock_offset_max == ThePlan().budget.clocks.offset)
+        config.start = start;
+    };
+    return traits;
   }
   static absl::Status ValidateKernel(const Config& config) {
     if (config.kernel == kKernelVersion) return absl::OkStatus();

@@ -1,6 +1,6 @@
 # Only the command `stampede` links it. It is no part of the package, so no project of a user compiles it.
 add_library(stampede_external STATIC
-  checks.cc client.cc driver.cc eventually.cc hello.cc own_invariants.cc own_operations.cc program.cc
+  checks.cc client.cc driver.cc hello.cc own_invariants.cc own_operations.cc program.cc
   protocol.cc reader.cc replica.cc term_check.cc value.cc whole_run.cc)
 set_target_properties(stampede_external PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(stampede_external PUBLIC stampede::harness stampede::hunt

@@ -55,6 +55,7 @@ class Judged {
   static constexpr InvariantInfo kInfo = kInfoOfChecks[static_cast<std::size_t>(kCheck)];
   static constexpr Scope kScope = Scope::kAll;
   static constexpr bool kIsShipped = true;
+  static constexpr bool kHasConstrainedMembers = true;
   static constexpr bool kFollowsGhostState = true;
   static constexpr bool kJudgesAnswers = !kConverges && kCheck != Check::kFailedOperations;
   static constexpr AsksIfApplies kAsks = {};
@@ -107,7 +108,7 @@ class Judged {
 
   static Moment MomentOf(const Observation<P>& seen) {
     Moment at{seen.step, seen.now, seen.world != nullptr, 0, seen.healed};
-    if constexpr (requires { requires P::kSeesCopiesOfRequests; }) {
+    if constexpr (::stampede::internal::kAdapterOf<P>.sees_copies_of_requests) {
       if (NetworkOf<P>() != Network::kOrdered && !P::Harness().at_most_once)
         at.latest_copy = seen.world == nullptr ? kUnknownCopy : seen.world->LatestCopy();
     }
@@ -160,8 +161,8 @@ class Judged {
     const Connectivity& links = *seen.connectivity;
     if (!core_.has_value() || seen.node.is_client()) core_ = CoreOf(seen);
     std::optional<Duration> rest;
-    if constexpr (requires { P::RestAfterLoad(seen.cluster); })
-      rest = P::RestAfterLoad(seen.cluster);
+    if (const auto after_load = ::stampede::internal::kAdapterOf<P>.rest_after_load)
+      rest = after_load(seen.cluster);
     // A clock may go on at half its speed. Liveness doubles its bound too.
     return {.bound = links.anything_lasts() ? bound_ * 2 : bound_,
             .is_promised = !core_->empty(),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <limits>
+#include <utility>
 
 namespace stampede::harness {
 namespace {
@@ -98,9 +99,16 @@ Move WorkloadClient::ReadOn(Duration usual) {
 }
 
 Move WorkloadClient::ReadOn(WorkloadKind workload, ReplicaSet servers, Duration usual,
-                            const Result& result) {
+                            const Result& result, FinalReads::IsServed is_served) {
   makes_final_read() ? final_reads.End(workload, servers, result)
                      : final_reads.Begin(workload, servers);
+  // The judge sees nothing of a request that is skipped.
+  while (final_reads.open.has_value() && !is_served(*final_reads.open)) {
+    FinalReads after = final_reads;
+    after.End(workload, servers, Result());
+    final_reads.open = std::move(after.open);
+    final_reads.asked = after.asked - 1;
+  }
   return ReadOn(usual);
 }
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <variant>
 
+#include "absl/functional/function_ref.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/time.h"
@@ -35,6 +36,10 @@ struct FinalReads {
     Operation operation;
     STAMPEDE_FIELDS(Request, node, operation)
   };
+
+  // Whether the node is among the servers of the operation.
+  using IsServed = absl::FunctionRef<bool(const Request&)>;
+  static bool AllAreServed(const Request&) { return true; }
 
   // The client is invoked. That ends a round that is under way.
   void Interrupt(const Operation& invoked);
@@ -63,7 +68,8 @@ struct WorkloadClient : Client<Operation> {
   Move ReadOn(Duration usual);
   // The open final read has ended with `result`. If none is open, the pause has ended.
   Move ReadOn(WorkloadKind workload, ReplicaSet servers, Duration usual,
-              const Result& result = {Outcome::kTimeout});
+              const Result& result = {Outcome::kTimeout},
+              FinalReads::IsServed is_served = FinalReads::AllAreServed);
 
   FinalReads final_reads;
   STAMPEDE_FIELDS(WorkloadClient, number, waits, operation, reads, pauses, failed, timeouts, asked,
@@ -74,7 +80,8 @@ struct WorkloadClient : Client<Operation> {
 template <class P, class Carrier>
 void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
                 const Carrier& carrier, const Context<P>& context, WorkloadClient& self,
-                const Input<P>& input, Effects<P>& out) {
+                const Input<P>& input, Effects<P>& out,
+                FinalReads::IsServed is_served = FinalReads::AllAreServed) {
   if (!HasFinalReads(workload)) return StepClient(settings, carrier, context, self, input, out);
   const auto follow = [&](const Move& move) {
     for (const NodeId node : move.asks) out.Send(node, carrier.RequestOf(self));
@@ -101,11 +108,12 @@ void StepClient(const WorkloadSpec& workload, const ClientSettings& settings,
     if (!heard.has_value() || !self.makes_final_read() || heard->number != self.number) return;
     const Result refusal{heard->is_in_doubt ? Outcome::kTimeout : Outcome::kAbort};
     const Move move = self.ReadOn(workload.kind, settings.servers, settings.patience,
-                                  heard->answer != nullptr ? *heard->answer : refusal);
+                                  heard->answer != nullptr ? *heard->answer : refusal, is_served);
     if (move.asks.empty()) out.CancelTimer(carrier.TimerOf(Wait::kReply));
     follow(move);
   } else if (std::holds_alternative<Expire<P>>(input.event)) {
-    follow(self.ReadOn(workload.kind, settings.servers, settings.patience));
+    follow(self.ReadOn(workload.kind, settings.servers, settings.patience, {Outcome::kTimeout},
+                       is_served));
   }
 }
 

@@ -19,8 +19,7 @@
 // - A protocol with a Step of its own also says `using WithWorkload::Step;`.
 // - `using Invariants = InvariantSet<Store, YourOwn, ...>;` adds invariants to the workload's
 // checks.
-// - `static ReplicaSet Servers(const Context<P>&)` names the replicas that clients ask. Default:
-//   all.
+// - `Servers` names the replicas that clients ask, also for each operation (docs/contract.md).
 #ifndef STAMPEDE_HARNESS_PROTOCOL_H_
 #define STAMPEDE_HARNESS_PROTOCOL_H_
 
@@ -113,13 +112,29 @@ inline Heard<Result> HeardOf(std::uint64_t number, const Result& result) {
   return {number, IsAnswer(result.outcome) ? &result : nullptr, IsUnknown(result.outcome)};
 }
 
+// The replicas that clients ask for this operation. Without one: those that they may ask for any.
+template <class P>
+ReplicaSet ServersOf(const Context<P>& context, [[maybe_unused]] const Operation* operation) {
+  using Row = ::stampede::internal::protocol_rows::ServersRow;
+  ReplicaSet servers = context.all_replicas();
+  if constexpr (::stampede::internal::kFits<Row, P, ReplicaSet(const Context<P>&)>)
+    servers = servers & P::Servers(context);
+  if constexpr (::stampede::internal::kFits<Row, P,
+                                            ReplicaSet(const Context<P>&, const Operation&)>) {
+    if (operation != nullptr) servers = servers & P::Servers(context, *operation);
+  }
+  return servers;
+}
+
 // The step of a client of P, which has WorkloadMembers. client.h describes `carrier`.
 template <class P, class Carrier>
 void StepWorkloadClient(const Carrier& carrier, const Context<P>& context, WorkloadClient& self,
                         const Input<P>& input, Effects<P>& out) {
   constexpr WorkloadSpec kChosen = P::Harness();
-  ReplicaSet servers = context.all_replicas();
-  if constexpr (requires { P::Servers(context); }) servers = servers & P::Servers(context);
+  const auto* invoke = std::get_if<Invoke<P>>(&input.event);
+  const ReplicaSet servers = ServersOf(context, invoke != nullptr ? &invoke->operation
+                                                : self.waits      ? &self.operation
+                                                                  : nullptr);
   if (servers.empty()) return out.Assert(false, "Servers names a replica");
   // A Validate of P's own hides that of WorkloadMembers.
   if (std::holds_alternative<Boot<P>>(input.event))
@@ -128,7 +143,9 @@ void StepWorkloadClient(const Carrier& carrier, const Context<P>& context, Workl
   const Duration timeout = TimeoutOf<P>(
       {context.config, context.replicas, context.clients, context.knobs, context.group_sizes});
   StepClient(kChosen, ClientSettings::InRounds(servers, timeout, kChosen.repeats), carrier, context,
-             self, input, out);
+             self, input, out, [&context](const FinalReads::Request& read) {
+               return ServersOf(context, &read.operation).Contains(read.node);
+             });
 }
 
 // --- For pure protocols ---
@@ -138,7 +155,11 @@ struct WithWorkload : WorkloadMembers<P, P> {
   using Client = WorkloadClient;
   using Timer = ClientTimer;
   using Invariants = Checks<P>;
-  static constexpr bool kSeesCopiesOfRequests = true;  // no connection or adapter holds them back
+
+  template <class Whole>
+  static constexpr ::stampede::internal::AdapterTraits<Whole> StampedeTraits() {
+    return {.sees_copies_of_requests = true};
+  }
 
   static void Step(const Context<P>& context, Client& self, const Input<P>& input,
                    Effects<P>& out) {

@@ -238,7 +238,7 @@ class Aim {
   std::vector<Configured> configured_;  // at most one. A vector copies it without showing its type
 };
 
-// P::Aim (core/contract/clients.h) for a protocol whose Operation and Result are the harness's. A
+// P::Aim (docs/contract.md) for a protocol whose Operation and Result are the harness's. A
 // protocol with parts inherits it from P, so it takes the inputs of any protocol.
 template <class P>
 class AimOf {

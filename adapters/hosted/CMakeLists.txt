@@ -3,7 +3,7 @@ stampede_library(hosted
     bytes.h coroutines.h env.h file.h file_system.h file_system_kind.h heap.h hosted.h real_world.h register.h sockets.h
     stream_state.h task.h text.h timer.h
     internal/call_list.h internal/calls.h internal/content.h internal/crash.h internal/disk.h internal/host.h internal/journal.h
-    internal/node_traits.h internal/real_calls.h internal/sanitizers.h internal/segment.h internal/system_calls.h
+    internal/node_members.h internal/node_traits.h internal/real_calls.h internal/sanitizers.h internal/segment.h internal/system_calls.h
     internal/transport.h internal/volume.h
   SOURCES
     bytes.cc coroutines.cc env.cc file.cc file_system.cc heap.cc real_world.cc sockets.cc

@@ -9,45 +9,7 @@
 //   };
 //   return stampede::Main<stampede::Hosted<Counter>>(argc, argv);   // in main()
 //
-// Optional members of such a class. They count only if they are public:
-//
-//   static constexpr auto kTimers = Names(...)      names for Env::SetTimer; default: one, "timer"
-//   void OnRequest(const Request&, const Operation&)
-//                                    handles a client's request; without it there are no clients
-//   ReplicaSummary Summary() const   leadership and log length, for strategies, checks and
-//                                    reports; default: serving, in term 0
-//   static constexpr bool kConverges = true, kKeepsTerm = true
-//                                    declare `convergence` and `durable-term`, which judge the
-//                                    Summary (docs/node-reports.md)
-//   static constexpr bool kSummaryIsReentrant = true
-//                                    with kKeepsTerm: Summary() may be called from inside Send,
-//                                    which tells the term of each message
-//   static constexpr bool kSameStates = true, and std::uint64_t StateDigest() const
-//                                    turn on `same-states`: equal `committed` means equal digests
-//   State()                          returns a struct with a field list, which reports, scenarios
-//                                    and your own invariants see as replica.state
-//   enum class Knob, Defect, Mark, each with EnumNames: see core/protocol.h, and Env
-//   static constexpr harness::WorkloadSpec kWorkload
-//                                    a workload and its promise (docs/workloads.md). OnRequest then
-//                                    takes a harness::Operation, and answers with a harness::Result
-//   Operation, Result, and static Operation DrawOperation(key, client, index): your own operations
-//                                    instead of the default register operations
-//   void OnStream(Stream), void OnDatagram(const Datagram&)
-//                                    hosted/sockets.h. With them kMessages and OnMessage are
-//                                    optional
-//   static constexpr auto kFileSystem = FileSystemKind::kExt4
-//                                    the promises of its files; default: kPosix. A field
-//                                    `file_system` of a derived struct's Config wins over it
-//   static constexpr bool kSyncsFail = false
-//                                    hunts make no SyncFile fail
-//   static std::string ShowMessage(std::string_view type, std::string_view bytes)
-//                                    the text of a message in findings, such as "term 3, index 7".
-//                                    Without it, or for "", JSON is shown by its fields
-//   static constexpr auto kActions = Names(...), and void OnOperatorAction(std::size_t index)
-//                                    what an operator may ask of a node. Hunts start actions like
-//                                    faults. "remove-r4" is only for clusters that have an r4
-//   kName, kNetwork, kVersions, kGuarantees, kWaives
-//                                    as in core/protocol.h
+// docs/contract.md lists the optional members of such a class.
 //
 // The default checks are: no term has two leaders; no two nodes execute different commands at one
 // position (Env::Execute); the clients' history is linearizable, or keeps kWorkload's promise; and
@@ -109,24 +71,17 @@ struct Hosted : hosted::internal::ClientsOf<
   using P = std::conditional_t<std::is_void_v<Self>, Hosted, Self>;
   using HostedNode = Node;
 
-  static constexpr std::string_view kAdapterSlip =
-      hosted::internal::MistakesRequests<Node>
-          ? "No client can call the node's OnRequest, so runs have no clients. It takes a const "
-            "hosted::Request& and a const hosted::Operation&, or a const harness::Operation& if "
-            "the class has a public kWorkload"
-          : "";
-
   static constexpr std::string_view kName = ProtocolName<Node>();
   static constexpr Network kNetwork = NetworkOf<Node>();
   static constexpr Versions kVersions = kVersionsOf<Node>;
   static constexpr bool kHasSockets = hosted::internal::HasSockets<Node>;
-  static constexpr bool kSyncsFail = !requires { requires !Node::kSyncsFail; };
+  static constexpr bool kSyncsFail = hosted::internal::declared::kSyncsFail<Node>;
   static constexpr bool kRotatesLeaders = stampede::kRotatesLeaders<Node>;
   static constexpr bool kConverges = stampede::kConverges<Node>;
-  static constexpr bool kKeepsTerm = requires { requires Node::kKeepsTerm; };
-  static constexpr bool kSummaryIsReentrant = requires { requires Node::kSummaryIsReentrant; };
-  static constexpr bool kSameStates = requires { requires Node::kSameStates; };
-  static constexpr bool kHasOwnSummary = requires(Node & node) { node.Summary(); };
+  static constexpr bool kKeepsTerm = hosted::internal::declared::kKeepsTerm<Node>;
+  static constexpr bool kSummaryIsReentrant = hosted::internal::declared::kSummaryIsReentrant<Node>;
+  static constexpr bool kSameStates = hosted::internal::declared::kSameStates<Node>;
+  static constexpr bool kHasOwnSummary = hosted::internal::has::Summary<Node>;
   static constexpr Guarantees kGuarantees = kGuaranteesOf<Node>.declared;
   static constexpr Guarantees kWaives = kGuaranteesOf<Node>.waived;
   static constexpr auto kMessageNames = hosted::internal::MessageNames<Node>();
@@ -178,37 +133,48 @@ struct Hosted : hosted::internal::ClientsOf<
       if (CurrentRunPosition().fatal_step == RunPosition::kNoStep) delete process;
     }
   };
-  using EpochAndTerm = std::pair<std::uint64_t, std::uint64_t>;
   struct Replica {
     ReplicaSummary summary;
     std::vector<hosted::Execution> executed;  // commands executed in the latest step
     typename hosted::internal::StateOf<Node>::Type state;
     std::unique_ptr<Process, EndProcess> process;
-    FileFaults file_faults;                                    // faults of the current step
-    ReplicaSummary latest;                                     // also during a blocking sync
-    std::optional<std::uint64_t> digest;                       // if kSameStates
-    std::vector<std::optional<EpochAndTerm>> terms_when_sent;  // by message of the latest step
+    FileFaults file_faults;               // faults of the current step
+    ReplicaSummary latest;                // also during a blocking sync
+    std::optional<std::uint64_t> digest;  // if kSameStates
+    std::vector<std::optional<internal::EpochAndTerm>>
+        terms_when_sent;  // by message of the latest step
     STAMPEDE_FIELDS(Replica, summary, executed, state)
     STAMPEDE_LEFT_OUT(process, file_faults, latest, digest, terms_when_sent)
   };
 
-  static const ReplicaSummary& LatestSummary(const Replica& replica) { return replica.latest; }
-  static std::optional<EpochAndTerm> TermWhenSent(const Replica& replica, std::size_t message) {
-    const auto& terms = replica.terms_when_sent;
-    return message < terms.size() ? terms[message] : std::nullopt;
-  }
-  static std::optional<std::uint64_t> ReportedDigest(const Replica& replica) {
-    return replica.digest;
-  }
   static void End(Replica& replica) {
     // A kernel's state points into its process, and a finding may still show it.
     if constexpr (hosted::internal::IsKernel<Node>) replica.state = {};
     replica.process.reset();
   }
-  static void SetFileFaults(Replica& replica, FileFaults faults) { replica.file_faults = faults; }
-  static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
-                        std::uint64_t key, Durable& left) {
-    left.disk.KeepParts(synced.disk, latest.disk, loss, key);
+
+  template <class Whole>
+  static constexpr internal::AdapterTraits<Whole> StampedeTraits() {
+    return {.syncs_fail = Whole::kSyncsFail,
+            .has_sockets = kHasSockets,
+            .actions = static_cast<std::uint8_t>(kHostedActions.size()),
+            .set_faults = [](Replica& replica, FileFaults faults) { replica.file_faults = faults; },
+            .keep_parts =
+                [](const Durable& synced, const Durable& latest, DiskLoss loss, std::uint64_t key,
+                   Durable& left) { left.disk.KeepParts(synced.disk, latest.disk, loss, key); },
+            .has_own_summary = kHasOwnSummary,
+            .latest_summary = [](const Replica& replica) -> const ReplicaSummary& {
+              return replica.latest;
+            },
+            .term_when_sent =
+                [](const Replica& replica, std::size_t message) {
+                  const auto& terms = replica.terms_when_sent;
+                  return message < terms.size() ? terms[message] : std::nullopt;
+                },
+            .reported_digest = [](const Replica& replica) { return replica.digest; },
+            .meets_contract = hosted::internal::CheckNode<Node>(),
+            .list_members =
+                &internal::ListMembersOfAdapted<Hosted, Node, hosted::internal::node_rows::Table>};
   }
 
   static void Step(const Context<P>& context, Replica& self, const Input<P>& input,
@@ -341,7 +307,7 @@ struct Hosted : hosted::internal::ClientsOf<
     host.End([&]([[maybe_unused]] hosted::internal::Transport::Id id) {
       if constexpr (hosted::internal::IsKernel<Node>) {
         self.process->node->OnConnection(id);
-      } else if constexpr (hosted::internal::TakesStreams<Node>) {
+      } else if constexpr (hosted::internal::has::OnStream<Node>) {
         Handle(host, [&]() -> decltype(auto) {
           return self.process->node->OnStream(host.env().sockets().StreamOf(id));
         });
@@ -368,8 +334,8 @@ struct Hosted : hosted::internal::ClientsOf<
     }
     if constexpr (requires { context.config.file_system; }) {
       start.file_system = context.config.file_system;
-    } else if constexpr (requires { Node::kFileSystem; }) {
-      start.file_system = Node::kFileSystem;
+    } else {
+      start.file_system = hosted::internal::declared::kFileSystem<Node>;
     }
     start.has_sockets = kHasSockets;
     start.socket_clients = hosted::internal::IsKernel<Node> ? context.clients : 0;
@@ -401,7 +367,8 @@ struct Hosted : hosted::internal::ClientsOf<
           std::conditional_t<true, Node, M>& node = taker;
           if constexpr (requires { message.segment; }) {
             TakeSegment(receive.from, message.kKind, message.segment, host, node);
-          } else if constexpr (requires { message.bytes; }) {
+          } else if constexpr (requires { message.bytes; } &&
+                               hosted::internal::has::OnMessage<Node>) {
             const std::size_t type = receive.message.index();
             const hosted::Message taken{receive.from.index(), type, kMessageNames[type],
                                         message.bytes.view()};
@@ -423,7 +390,7 @@ struct Hosted : hosted::internal::ClientsOf<
       host.transport().Take(from, kind, segment);
     } else if constexpr (hosted::internal::IsKernel<Node>) {
       node.TakeDatagram(from, segment);
-    } else if constexpr (hosted::internal::TakesDatagrams<Node>) {
+    } else if constexpr (hosted::internal::has::OnDatagram<Node>) {
       const hosted::Datagram datagram{from.index(), segment.port, segment.bytes.view()};
       Handle(host, [&]() -> decltype(auto) { return node.OnDatagram(datagram); });
     }
@@ -434,12 +401,12 @@ struct Hosted : hosted::internal::ClientsOf<
   static void Show(Process& process, Replica& self) {
     Node& node = *process.node;
     self.executed = process.host.TakeExecuted();
-    if constexpr (requires { node.Summary(); }) {
+    if constexpr (kHasOwnSummary) {
       self.summary = node.Summary();
     } else {
       self.summary.serving = true;
     }
-    if constexpr (requires { node.State(); }) self.state = node.State();
+    if constexpr (hosted::internal::has::State<Node>) self.state = node.State();
     if constexpr (P::kSameStates) self.digest = node.StateDigest();
   }
 };

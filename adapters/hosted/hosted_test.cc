@@ -266,23 +266,6 @@ TEST(Hosted, AHandlerMayBeATaskUntilItWaits) {
   EXPECT_THROW(AskTaskNegator(2), std::runtime_error);
 }
 
-template <class... Parameters>
-struct WithOnRequest {
-  static constexpr auto kMessages = Names("Unused");
-  explicit WithOnRequest(hosted::Env&) {}
-  void OnMessage(const hosted::Message&) {}
-  void OnRequest(const Parameters&...) {}
-};
-
-TEST(Hosted, NamesAnOnRequestThatNoClientCanCall) {
-  const auto says_so = testing::ElementsAre(testing::HasSubstr("No client can call"));
-  using internal::SlipsOf;
-  EXPECT_THAT((SlipsOf<Hosted<WithOnRequest<hosted::Request, harness::Operation>>>()), says_so);
-  EXPECT_THAT(SlipsOf<Hosted<WithOnRequest<hosted::Request>>>(), says_so);
-  EXPECT_THAT(SlipsOf<Hosted<WithOnRequest<hosted::Message>>>(), testing::IsEmpty());
-  EXPECT_THAT(SlipsOf<Hosted<Negator>>(), testing::IsEmpty());
-}
-
 TEST(Hosted, AnAllocationThatCannotFitFails) {
   hosted::Heap heap;
   heap.Use();

@@ -95,7 +95,6 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.name = table.title = plan.name;
   table.has_disks = plan.budget.restarts;
   table.behaviour = static_cast<std::uint32_t>(SubKey(0, plan.programs) >> 33);
-  table.slips = [] { return std::vector<std::string>(); };
   table.options = std::make_unique<ProtocolOptions<Maelstrom>>();
   table.values = std::make_unique<internal::ProtocolValues<Maelstrom>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };

@@ -98,17 +98,6 @@ struct Maelstrom {
   static void Step(const Context<Maelstrom>& context, Client& self, const Input<Maelstrom>& input,
                    Effects<Maelstrom>& out);
   static void End(Replica& replica) { replica.node.reset(); }
-  static void SetFileFaults(Replica& replica, FileFaults faults) { replica.faults = faults; }
-  static void SetStalls(Replica& replica, const std::vector<NodeStall>& stalls, bool is_healed) {
-    replica.stalls = {stalls, is_healed};
-  }
-  static std::vector<std::string> DescribeThreads(const Replica& replica) {
-    return binaries::WaitsIn(replica.node.get());
-  }
-  static void KeepParts(const Durable& synced, const Durable& latest, DiskLoss loss,
-                        std::uint64_t key, Durable& left) {
-    Binaries::KeepParts(synced, latest, loss, key, left);
-  }
   static ReplicaSummary Summarize(const Context<Maelstrom>&, const Replica& replica) {
     return {.serving = replica.awaits == Awaits::kNothing};
   }
@@ -123,11 +112,16 @@ struct Maelstrom {
   static absl::Status Validate(const Cluster<Maelstrom>& cluster) {
     return Binaries::ValidateKernel(cluster.config);
   }
-  static void TakeLoad(Cluster<Maelstrom>& cluster) { cluster.config.has_load = true; }
   // Maelstrom makes its final reads so long after the load.
   static constexpr Duration kRestAfterLoad = Seconds(10);
-  static std::optional<Duration> RestAfterLoad(const Cluster<Maelstrom>& cluster) {
-    return cluster.config.has_load ? std::optional(kRestAfterLoad) : std::nullopt;
+  template <class P>
+  static constexpr stampede::internal::AdapterTraits<P> StampedeTraits() {
+    auto traits = Binaries::TraitsOfPrograms<P>();
+    traits.take_load = [](Cluster<P>& cluster) { cluster.config.has_load = true; };
+    traits.rest_after_load = [](const Cluster<P>& cluster) {
+      return cluster.config.has_load ? std::optional(kRestAfterLoad) : std::nullopt;
+    };
+    return traits;
   }
   static Duration Timeout(const Cluster<Maelstrom>&) { return binaries::ThePlan().timeout; }
   static absl::StatusOr<Duration> LivenessBound(const Cluster<Maelstrom>& cluster, Duration) {

@@ -5,7 +5,7 @@ endif()
 # Only what hunts a program that is linked in links this library: it overrides malloc and much of libc.
 stampede_library(posix APART
   HEADERS
-    client.h posix.h command.h internal/carrier.h internal/linked_service.h internal/verbs.h
+    client.h posix.h command.h internal/carrier.h internal/linked_service.h internal/program_members.h internal/verbs.h
   SOURCES
     client.cc
     internal/arena.cc internal/carrier.cc internal/console.cc internal/image.cc internal/library_heap.cc

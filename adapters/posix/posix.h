@@ -12,27 +12,7 @@
 //   };
 //   return stampede::Main<stampede::Posix<Store>>(argc, argv);
 //
-// Optional members of such a struct:
-//
-//   harness::WorkloadSpec kWorkload
-//                           a workload and its promise (docs/workloads.md). Encode and Decode then
-//                           take a harness::Request, and Decode gives answers by Reply::Answer
-//   kVerbs = Names(...)     without kWorkload: of "get", "put", "append" and "cas"; default: the
-//                           first two
-//   kRepeats = true         or `repeats` in kWorkload: the program executes a repeated request
-//                           once, so clients ask again. Default: a client gives up a write that may
-//                           have been executed
-//   static Greeting Greet(const Handshake&, std::string& received)
-//                           the handshake of each new connection. A client calls it when the
-//                           connection opens, after each Send and when bytes come, until it is Done
-//   kPatience               how long a client waits at first for an answer; default: 200 ms
-//   kReplicas               the only number of replicas that runs have
-//   kSyncsFail = false      hunts make no fsync fail
-//   kMayExit = true         the program is started again after any exit. Default: only after a
-//                           fault of its disk; any other exit is a finding. An abort or an
-//                           uncaught exception is still a finding
-//   Config                  settings for --set and CommandOf; default: `file_system`, and `defect`
-//   kName, enum class Defect, enum class Knob: as in core/protocol.h
+// docs/contract.md lists the optional members of such a struct.
 //
 // The checks are: the clients' history is linearizable, or keeps kWorkload's promise; the program
 // keeps running and makes only simulated calls; clients are answered after healing. To add other
@@ -58,6 +38,7 @@
 #include "stampede/posix/command.h"
 #include "stampede/posix/internal/carrier.h"
 #include "stampede/posix/internal/linked_service.h"
+#include "stampede/posix/internal/program_members.h"
 #include "stampede/posix/internal/verbs.h"
 
 namespace stampede {
@@ -74,11 +55,11 @@ class KernelOf : public kernel::Kernel,
  public:
   static constexpr std::string_view kName = ProtocolName<Program>();
   static constexpr Versions kVersions = kVersionsOf<Program>;
-  static constexpr bool kSyncsFail = !requires { requires !Program::kSyncsFail; };
+  static constexpr bool kSyncsFail = hosted::internal::declared::kSyncsFail<Program>;
 
   static constexpr Guarantees kGuarantees = kGuaranteesOf<Program>.declared;
   static constexpr Guarantees kWaives = kGuaranteesOf<Program>.waived;
-  static constexpr bool kMayExit = requires { requires Program::kMayExit; };
+  static constexpr bool kMayExit = program_rows::declared::kMayExit<Program>;
 
   template <class P>
   KernelOf(hosted::internal::Host& host, const Context<P>& context)
@@ -108,9 +89,9 @@ struct ConfigWithDefect {
 };
 template <class Program>
 auto ChooseConfig() {
-  if constexpr (requires { typename Program::Config; }) {
+  if constexpr (::stampede::internal::has::Config<Program>) {
     return typename Program::Config();
-  } else if constexpr (requires { typename Program::Defect; }) {
+  } else if constexpr (::stampede::internal::has::Defect<Program>) {
     return ConfigWithDefect<typename Program::Defect>();
   } else {
     return PlainConfig();
@@ -119,7 +100,7 @@ auto ChooseConfig() {
 
 template <class Program>
 constexpr auto VerbsOf() {
-  if constexpr (requires { Program::kVerbs; }) {
+  if constexpr (program_rows::has::kVerbs<Program>) {
     return Program::kVerbs;
   } else {
     return Names("get", "put");
@@ -158,9 +139,8 @@ struct OperationsOf {
 };
 template <class P, harness::ChoosesWorkload Program>
 struct OperationsOf<P, Program> : harness::WorkloadMembers<P, Program> {
-  static_assert(
-      !requires { Program::kVerbs; } && !requires { Program::kRepeats; },
-      "kWorkload replaces kVerbs, and its field `repeats` replaces kRepeats");
+  static_assert(!program_rows::has::kVerbs<Program> && !program_rows::has::kRepeats<Program>,
+                "kWorkload replaces kVerbs, and its field `repeats` replaces kRepeats");
   using Invariants = harness::Checks<P>;
 
   struct Client : harness::WorkloadClient {
@@ -183,28 +163,34 @@ struct Posix
   using P = posix::internal::ProtocolOf<Program, Self>;
   using Base = Hosted<posix::internal::KernelOf<Program>, P>;
   using PosixProgram = Program;
-  static constexpr bool kHasWallClock = true;
   static constexpr std::uint32_t kBehaviour = 1;
+
+  template <class Whole>
+  static constexpr internal::AdapterTraits<Whole> StampedeTraits() {
+    auto traits = Base::template StampedeTraits<Whole>();
+    traits.has_wall_clock = true;
+    traits.only_replicas = kOnlyReplicas;
+    traits.meets_contract = posix::internal::CheckProgram<Program, P>();
+    traits.list_members =
+        &internal::ListMembersOfAdapted<Posix, Program, posix::internal::program_rows::Table>;
+    return traits;
+  }
 
   using Config = decltype(posix::internal::ChooseConfig<Program>());
   using Client = typename posix::internal::OperationsOf<P, Program>::Client;
 
-  static void Vary(std::uint64_t, [[maybe_unused]] Cluster<P>& cluster,
-                   [[maybe_unused]] const FixedSettings& fixed) {
-    if constexpr (requires { Program::kReplicas; }) {
-      if (!fixed.replicas) cluster.replicas = Program::kReplicas;
-    }
+  static void Vary(std::uint64_t, Cluster<P>& cluster, const FixedSettings& fixed) {
+    if (kOnlyReplicas != 0 && !fixed.replicas) cluster.replicas = kOnlyReplicas;
   }
-  static absl::Status Validate([[maybe_unused]] const Cluster<P>& cluster) {
+  static absl::Status Validate(const Cluster<P>& cluster) {
     if (!posix::internal::IsLinkedProgram(Program::kMain)) {
       return absl::InvalidArgumentError(
           "kMain is not the main function of a stampede_add_program, or this executable is not "
           "position-independent");
     }
-    if constexpr (requires { Program::kReplicas; }) {
-      if (cluster.replicas != Program::kReplicas)
-        return absl::InvalidArgumentError("the program has " + std::to_string(Program::kReplicas) +
-                                          " replicas: its kReplicas");
+    if (kOnlyReplicas != 0 && cluster.replicas != kOnlyReplicas) {
+      return absl::InvalidArgumentError("the program has " + std::to_string(kOnlyReplicas) +
+                                        " replicas: its kReplicas");
     }
     if constexpr (kHasWorkload) return harness::Validate(P::Harness());
     return absl::OkStatus();
@@ -239,20 +225,20 @@ struct Posix
  private:
   using Carrier = posix::internal::Carrier;
 
+  static constexpr std::uint16_t kOnlyReplicas =
+      posix::internal::program_rows::declared::kReplicas<Program>;
   static constexpr bool kHasWorkload = harness::ChoosesWorkload<Program>;
   static constexpr auto kAskAgain = static_cast<typename Base::Timer>(Base::kTimerNames.size());
   static constexpr auto kResend = static_cast<typename Base::Timer>(Base::kTimerNames.size() + 1);
 
   static harness::ClientSettings SettingsOf(const Context<P>& context) {
-    Duration patience = Milliseconds(200);
-    bool repeats = false;
-    if constexpr (requires { Program::kPatience; }) patience = Program::kPatience;
-    if constexpr (requires { Program::kRepeats; }) repeats = Program::kRepeats;
+    const Duration patience = posix::internal::program_rows::declared::kPatience<Program>;
+    bool repeats = posix::internal::program_rows::declared::kRepeats<Program>;
     if constexpr (kHasWorkload) repeats = P::Harness().repeats;
     return harness::ClientSettings::OneByOne(context.all_replicas(), patience, repeats);
   }
 
-  static auto RequestOf(const Context<P>& context, const Client& self) {
+  static auto LatestRequest(const Context<P>& context, const Client& self) {
     if constexpr (kHasWorkload) {
       return harness::Request{context.self.index(), self.number, self.operation};
     } else {
@@ -262,7 +248,7 @@ struct Posix
 
   static posix::Reply DecodeFor(const Context<P>& context, const Client& self,
                                 std::string& received, Effects<P>& out) {
-    posix::Reply reply = Program::Decode(RequestOf(context, self), received);
+    posix::Reply reply = Program::Decode(LatestRequest(context, self), received);
     if (reply.kind != posix::Reply::Kind::kResult) return reply;
     out.Assert(reply.answer.has_value() == kHasWorkload,
                "Decode gives Reply::Answer with a kWorkload, and Reply::Result without");
@@ -271,11 +257,14 @@ struct Posix
 
   static Carrier::Done TakeInput(const Context<P>& context, Client& self, const Input<P>& input,
                                  Effects<P>& out) {
-    const auto encode = [&]() -> std::string { return Program::Encode(RequestOf(context, self)); };
+    const auto encode = [&]() -> std::string {
+      return Program::Encode(LatestRequest(context, self));
+    };
     const auto decode = [&](std::string& bytes) { return DecodeFor(context, self, bytes, out); };
     posix::internal::Caller caller{
         self, SettingsOf(context), context.self.index(), Program::kPort, encode, decode};
-    if constexpr (requires { &Program::Greet; }) caller.greet = &Program::Greet;
+    if constexpr (posix::internal::program_rows::has::Greet<Program>)
+      caller.greet = &Program::Greet;
     if constexpr (kHasWorkload) {
       if (HasFinalReads(P::Harness())) caller.reader = &self;
       caller.workload = P::Harness().kind;

@@ -1,5 +1,5 @@
 // Accessors for the members of a protocol, which supply the defaults for omitted members. The
-// framework calls a protocol through them. Part of core/protocol.h, which describes the members.
+// framework calls a protocol through them. Part of core/protocol.h.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_ACCESS_H_
 
@@ -9,14 +9,18 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <type_traits>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "stampede/core/cluster.h"
 #include "stampede/core/connectivity.h"
+#include "stampede/core/contract/adapter_traits.h"
+#include "stampede/core/contract/protocol_members.h"
 #include "stampede/core/defect.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
@@ -35,8 +39,45 @@
 namespace stampede {
 
 template <class P>
+inline constexpr bool kHasClients = internal::has::Client<P>;
+template <class P>
+inline constexpr bool kHasLog = internal::has::LoggedOperation<P>;
+template <class P>
+inline constexpr bool kHasSummary = internal::has::Summarize<P>;
+template <class P>
+inline constexpr bool kConverges = internal::declared::kConverges<P>;
+template <class P>
+inline constexpr bool kRotatesLeaders = internal::declared::kRotatesLeaders<P>;
+template <class P>
+inline constexpr bool kBoundsLeaders = internal::has::BoundsOfLeaders<P>;
+// Whether P or one of its parts has BoundsOfLeaders.
+template <class P>
+inline constexpr bool kWatchesLeaders =
+    kBoundsLeaders<P> || internal::kAdapterOf<P>.parts_bound_leaders;
+
+// Whether P has DrawOperation without a kind, and with a kind.
+template <class P, class... Kind>
+inline constexpr bool kDrawsOperations =
+    internal::kFits<internal::protocol_rows::DrawOperationRow, P,
+                    OperationOf<P>(const Cluster<P>&, std::uint64_t, std::uint16_t, std::uint64_t,
+                                   Kind...)>;
+template <class P>
+inline constexpr bool kHasOperationKinds =
+    internal::has::OperationKind<P>&& kDrawsOperations<P, OperationKindOf<P>>;
+
+// Adapters that read them at run time specialize it as a variable.
+template <class P>
+inline constexpr StatedGuarantees kGuaranteesOf = {internal::declared::kGuarantees<P>,
+                                                   internal::declared::kWaives<P>};
+
+// P's node states can be copied. Required only for forking a run.
+template <class P>
+concept Forkable = std::copyable<typename P::Replica> && std::copyable<ClientOf<P>> &&
+    internal::declared::kForkable<P>;
+
+template <class P>
 constexpr std::string_view ProtocolName() {
-  if constexpr (requires { P::kName; }) {
+  if constexpr (internal::has::kName<P>) {
     return P::kName;
   } else {
     return internal::kLowerCaseTypeName<P>;
@@ -45,7 +86,7 @@ constexpr std::string_view ProtocolName() {
 
 template <class P>
 constexpr std::string_view ProtocolTitle() {
-  if constexpr (requires { P::kTitle; }) {
+  if constexpr (internal::has::kTitle<P>) {
     return P::kTitle;
   } else {
     return ProtocolName<P>();
@@ -54,21 +95,13 @@ constexpr std::string_view ProtocolTitle() {
 
 template <class P>
 constexpr Network NetworkOf() {
-  if constexpr (requires { P::kNetwork; }) {
-    return P::kNetwork;
-  } else {
-    return Network::kUnordered;
-  }
+  return internal::declared::kNetwork<P>;
 }
 
 // How many operations a client can have outstanding.
 template <class P>
 constexpr std::uint16_t MostOutstanding() {
-  if constexpr (requires { P::kMostOutstanding; }) {
-    return P::kMostOutstanding;
-  } else {
-    return 1;
-  }
+  return internal::declared::kMostOutstanding<P>;
 }
 
 // The request id of this operation of the client. REQUIRES: P has a log.
@@ -105,7 +138,7 @@ std::pair<Node, Effects<P>> Next(const Context<P>& context, Node before, const I
 
 template <class P>
 typename P::Replica NewReplica(const Context<P>& context) {
-  if constexpr (requires { P::NewReplica(context); }) {
+  if constexpr (internal::has::NewReplica<P>) {
     return P::NewReplica(context);
   } else {
     return {};
@@ -115,7 +148,7 @@ typename P::Replica NewReplica(const Context<P>& context) {
 template <class P>
 ReplicaSummary Summarize(const Context<P>& context, const typename P::Replica& replica) {
   ReplicaSummary summary = [&]() -> ReplicaSummary {
-    if constexpr (requires { P::Summarize(context, replica); }) {
+    if constexpr (internal::has::Summarize<P>) {
       return P::Summarize(context, replica);
     } else {
       return {.serving = true};
@@ -131,7 +164,7 @@ absl::Status ValidateCluster(const Cluster<P>& cluster) {
   if constexpr (kHasLayout<P>) {
     if (auto status = cluster.layout().Validate(cluster.replicas); !status.ok()) return status;
   }
-  if constexpr (requires { P::Validate(cluster); }) {
+  if constexpr (internal::has::Validate<P>) {
     return P::Validate(cluster);
   } else {
     return absl::OkStatus();
@@ -140,7 +173,7 @@ absl::Status ValidateCluster(const Cluster<P>& cluster) {
 
 template <class P, class Operation>
 absl::Status ValidateOperation(const Cluster<P>& cluster, const Operation& operation) {
-  if constexpr (requires { P::ValidateOperation(cluster, operation); }) {
+  if constexpr (internal::has::ValidateOperation<P>) {
     return P::ValidateOperation(cluster, operation);
   } else {
     return absl::OkStatus();
@@ -151,7 +184,7 @@ template <class P>
 void VaryCluster(std::uint64_t key, Cluster<P>& cluster, const FixedSettings& fixed = {}) {
   if constexpr (requires { P::Vary(key, cluster, fixed); }) {
     P::Vary(key, cluster, fixed);
-  } else if constexpr (requires { P::Vary(key, cluster); }) {
+  } else if constexpr (internal::has::Vary<P>) {
     P::Vary(key, cluster);
   }
 }
@@ -160,17 +193,13 @@ void VaryCluster(std::uint64_t key, Cluster<P>& cluster, const FixedSettings& fi
 template <class P>
 FaultBudget GroupBudgetOf(const Cluster<P>& cluster, const ReplicaGroup& group) {
   FaultBudget budget = internal::DeclaredBudget(group);
-  if constexpr (requires { P::GroupBudget(cluster, group); })
-    budget = P::GroupBudget(cluster, group);
+  if constexpr (internal::has::GroupBudget<P>) budget = P::GroupBudget(cluster, group);
   if (budget.crashes == FaultBudget::kAnyMinority)
     budget.crashes = internal::DeclaredBudget(group).crashes;
-  if constexpr (requires { P::Budget(cluster); }) {
+  if constexpr (internal::has::Budget<P>) {
     FaultBudget all = P::Budget(cluster);
     if (all.crashes == FaultBudget::kAnyMinority) all.crashes = budget.crashes;
-    const bool has_own = requires {
-      P::GroupBudget(cluster, group);
-    };
-    if (!has_own) budget.clocks = all.clocks;
+    if (!internal::has::GroupBudget<P>) budget.clocks = all.clocks;
     budget = internal::CommonBudget(budget, all);
   }
   return budget;
@@ -187,7 +216,7 @@ FaultBudget BudgetOf(const Cluster<P>& cluster) {
       return {.crashes = (cluster.replicas - 1) / 2};
     }
   };
-  if constexpr (requires { P::Budget(cluster); }) {
+  if constexpr (internal::has::Budget<P>) {
     FaultBudget budget = P::Budget(cluster);
     // With liars, all others are a quorum, so no more may be lost.
     if (budget.crashes == FaultBudget::kAnyMinority && budget.byzantine == 0)
@@ -211,7 +240,7 @@ FaultBudget BudgetAt(const Cluster<P>& cluster, [[maybe_unused]] NodeId node) {
 template <class P>
 bool WithinFaultModel(const Cluster<P>& cluster, std::span<const typename P::Replica> replicas,
                       const ReplicaLosses& losses) {
-  if constexpr (requires { P::WithinFaultModel(cluster, replicas, losses); }) {
+  if constexpr (internal::has::WithinFaultModel<P>) {
     return P::WithinFaultModel(cluster, replicas, losses);
   } else {
     if constexpr (kHasLayout<P>) {
@@ -231,9 +260,7 @@ template <class P>
 std::optional<ReplicaSet> GroupCanProgress(
     const Cluster<P>& cluster, const ReplicaGroup& group, ReplicaSet members,
     const Connectivity& connectivity, [[maybe_unused]] std::span<const ReplicaSummary> summaries) {
-  if constexpr (requires {
-                  P::GroupCanProgress(cluster, group, members, connectivity, summaries);
-                }) {
+  if constexpr (internal::has::GroupCanProgress<P>) {
     return P::GroupCanProgress(cluster, group, members, connectivity, summaries);
   } else {
     return internal::ConnectedWithinBudget(members, GroupBudgetOf<P>(cluster, group), connectivity);
@@ -248,7 +275,7 @@ ReplicaSet CanProgress(const Cluster<P>& cluster, ReplicaSet members,
   if (connectivity.assumes_led_majority()) return LedMajority(members, connectivity, summaries);
   if constexpr (requires { P::CanProgress(cluster, members, connectivity, summaries); }) {
     return P::CanProgress(cluster, members, connectivity, summaries);
-  } else if constexpr (requires { P::CanProgress(cluster, members, connectivity); }) {
+  } else if constexpr (internal::has::CanProgress<P>) {
     return P::CanProgress(cluster, members, connectivity);
   } else if constexpr (kHasLayout<P>) {
     return internal::ProgressOfAllGroups(
@@ -266,7 +293,7 @@ ReplicaSet CanProgress(const Cluster<P>& cluster, ReplicaSet members,
 
 template <class P>
 Duration TimeoutOf(const Cluster<P>& cluster) {
-  if constexpr (requires { P::Timeout(cluster); }) {
+  if constexpr (internal::has::Timeout<P>) {
     return P::Timeout(cluster);
   } else {
     return Milliseconds(100);
@@ -277,9 +304,9 @@ Duration TimeoutOf(const Cluster<P>& cluster) {
 // `latency` is the longest that a message takes, or zero if that is not in question.
 template <class P>
 absl::StatusOr<Duration> LivenessBoundOf(const Cluster<P>& cluster, Duration latency = {}) {
-  if constexpr (requires { P::LivenessBound(cluster, latency); }) {
+  if constexpr (internal::has::LivenessBound<P>) {
     return internal::LimitedBound(P::LivenessBound(cluster, latency));
-  } else if constexpr (requires { P::Timeout(cluster); }) {
+  } else if constexpr (internal::has::Timeout<P>) {
     return internal::LimitedBound(UsualLivenessBound(P::Timeout(cluster), latency));
   } else {
     return kLeastLivenessBound;
@@ -289,7 +316,7 @@ absl::StatusOr<Duration> LivenessBoundOf(const Cluster<P>& cluster, Duration lat
 // The replicas that a client must be in touch with to be owed an answer.
 template <class P>
 ReplicaSet NeededByClients(const Cluster<P>& cluster, ReplicaSet progressing, ReplicaSet leaders) {
-  if constexpr (requires { P::NeededByClients(cluster, progressing, leaders); }) {
+  if constexpr (internal::has::NeededByClients<P>) {
     return P::NeededByClients(cluster, progressing, leaders);
   } else {
     // A client that cannot trust one reply needs several.
@@ -300,7 +327,7 @@ ReplicaSet NeededByClients(const Cluster<P>& cluster, ReplicaSet progressing, Re
 // The name of a feature that is correct only if clocks measure real time; empty if there is none.
 template <class P>
 std::string_view NeedsDurations(const Cluster<P>& cluster) {
-  if constexpr (requires { P::NeedsDurations(cluster); }) {
+  if constexpr (internal::has::NeedsDurations<P>) {
     return P::NeedsDurations(cluster);
   } else {
     return {};
@@ -310,7 +337,7 @@ std::string_view NeedsDurations(const Cluster<P>& cluster) {
 // The duty that the replica has yet to do; empty if it has none.
 template <class P>
 std::string_view PendingDuty(const Context<P>& context, const typename P::Replica& replica) {
-  if constexpr (requires { P::Pending(context, replica); }) {
+  if constexpr (internal::has::Pending<P>) {
     return P::Pending(context, replica);
   } else {
     return {};
@@ -318,6 +345,23 @@ std::string_view PendingDuty(const Context<P>& context, const typename P::Replic
 }
 
 namespace internal {
+
+// For AdapterTraits::list_members. `Base` is the adapter, which makes a protocol of `Class`. Its
+// own members are not the user's, so only those of the class and of a derived struct are listed.
+template <class Base, class Class, class Table>
+void ListMembersOfAdapted(std::vector<ListedClass>& classes) {
+  const ListedClass base = ListMembers<Base>("", protocol_rows::Table());
+  std::erase_if(classes[0].members, [&base](const ListedMember& member) {
+    return std::ranges::find(base.members, member.name, &ListedMember::name)->is_found;
+  });
+  classes.insert(classes.begin(),
+                 ListMembers<Class>("class " + std::string(TypeName<Class>()), Table()));
+}
+
+// An empty struct has only one value, so there is nothing to draw.
+template <class P>
+inline constexpr bool kLacksOperations =
+    kHasClients<P> && !has::DrawOperation<P> && !std::is_empty_v<OperationOf<P>>;
 
 // All enumerators but the first, "none".
 template <NamedEnum Defect>
@@ -331,7 +375,7 @@ inline constexpr auto kDefectsByName = [] {
 
 template <class P>
 std::span<const DefectInfo> DefectsOf() {
-  if constexpr (requires { P::Defects(); }) {
+  if constexpr (internal::has::Defects<P>) {
     return P::Defects();
   } else if constexpr (requires { requires NamedEnum<internal::DefectEnumOf<ConfigOf<P>>>; }) {
     return internal::kDefectsByName<internal::DefectEnumOf<ConfigOf<P>>>;

@@ -1,4 +1,5 @@
-// The types of a protocol, and placeholders for omitted types. core/protocol.h describes each type.
+// The types of a protocol, and placeholders for omitted types. docs/contract.md describes each
+// type.
 #ifndef STAMPEDE_CORE_INTERNAL_PROTOCOL_TYPES_H_
 #define STAMPEDE_CORE_INTERNAL_PROTOCOL_TYPES_H_
 
@@ -67,6 +68,15 @@ namespace internal {
   struct Name##Or<P> {                        \
     using Type = typename P::Name;            \
   }
+
+// For signatures that name a type which the protocol lacks.
+struct MissingType {};
+STAMPEDE_OPTIONAL_TYPE(Message, MissingType);
+STAMPEDE_OPTIONAL_TYPE(Replica, MissingType);
+STAMPEDE_OPTIONAL_TYPE(GivenDisk, MissingType);
+STAMPEDE_OPTIONAL_TYPE(ObservableState, MissingType);
+STAMPEDE_OPTIONAL_TYPE(LoggedOperation, MissingType);
+STAMPEDE_OPTIONAL_TYPE(RequestId, MissingType);
 
 STAMPEDE_OPTIONAL_TYPE(Durable, NoDurable);
 STAMPEDE_OPTIONAL_TYPE(Client, NoClient);

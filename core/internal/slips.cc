@@ -4,16 +4,6 @@
 
 namespace stampede::internal {
 
-// GNU ld prints the section .gnu.warning.SYMBOL wherever SYMBOL is used (ld's manual, "Special
-// Sections"). A warning of the compiler would not do: it is silent in installed headers, and
-// -Werror would break programs that built before.
-asm(".pushsection .gnu.warning.StampedeUnlistedMember\n"
-    ".string \"this type has a member that STAMPEDE_FIELDS lacks: list it, or name it in "
-    "STAMPEDE_LEFT_OUT\"\n"
-    ".popsection");
-
-void StampedeUnlistedMember() {}
-
 bool IsSentinel(const std::string& enumerator) {
   std::string name = absl::AsciiStrToLower(enumerator);
   std::erase(name, '_');

@@ -88,7 +88,29 @@ class Private {
   int b_ = 0;
 };
 
+// The forgotten member fits into padding, so only counting finds it.
+struct HidesInPadding : Tag, Base {
+  char c = 0;
+  char d = 0;
+  STAMPEDE_FIELDS(HidesInPadding, a, b, c)
+};
+struct HoldsItsBase : Base {
+  Base before;
+  STAMPEDE_FIELDS(HoldsItsBase, a, b, before)
+};
+template <std::size_t kSize>
+struct LeavesOutArray {
+  int a = 0;
+  char buffer[kSize] = {};
+  STAMPEDE_FIELDS(LeavesOutArray, a)
+  STAMPEDE_LEFT_OUT(buffer)
+};
+
 TEST(Slips, OtherShapes) {
+  EXPECT_TRUE(internal::HasUnlistedMember<HidesInPadding>());
+  EXPECT_FALSE(internal::HasUnlistedMember<HoldsItsBase>());
+  EXPECT_FALSE(internal::HasUnlistedMember<LeavesOutArray<16>>());
+  EXPECT_FALSE(internal::HasUnlistedMember<LeavesOutArray<4096>>());
   EXPECT_TRUE(internal::HasUnlistedMember<Twice>());
   EXPECT_TRUE(internal::HasUnlistedMember<NoneListed>());
   EXPECT_TRUE(internal::HasUnlistedMember<ForgetsItsBase>());

@@ -11,21 +11,7 @@
 //   struct Shards : stampede::Composed<Store, Store::Raft> {};
 //
 // Shards is what runs, and what invariants are written for. Own's functions take Context<Own> and
-// Effects<Own>, and never see the inputs of a part. Own may have these further handlers:
-//
-// static void OnAnswer(context, Node& self, const Raft::Answer&, out)
-//     A group has answered what the node's Sessions asked. Required for a node with Sessions.
-// static void OnGiveUp(context, Node& self, const Raft::Answer&, out)
-//     The part's client has given the operation up. Required if it ever does.
-// static void AfterPart(context, Node& self, const Raft::Member&, out)
-//     The node's member of the part has taken a step.
-//
-// Config may have these members:
-//
-// std::string defect_in
-//     A field. If it names a group or a role, a part's planted defect is only there.
-// void Configure(const ReplicaGroup&, Raft::Config&) const
-//     Changes the settings that one group of the part gets.
+// Effects<Own>, and never see the inputs of a part. docs/contract.md lists its further handlers.
 #ifndef STAMPEDE_CORE_PARTS_COMPOSED_H_
 #define STAMPEDE_CORE_PARTS_COMPOSED_H_
 
@@ -44,6 +30,7 @@
 #include "stampede/core/parts/composed_step.h"
 #include "stampede/core/parts/defects_with_parts.h"
 #include "stampede/core/parts/part.h"
+#include "stampede/core/parts/part_members.h"
 
 namespace stampede {
 
@@ -98,15 +85,8 @@ struct Composed : Own {
  private:
   static_assert(sizeof...(Parts) > 0, "name the parts: Composed<Own, Own::Raft>");
   static_assert(internal::MeetsContract<Own>() && (internal::CanBePartOf<Parts, Own>() && ...));
-  static_assert(
-      !kHasLog<Own> && !requires { typename Own::GivenDisk; },
-      "a protocol with parts has no LoggedOperation and no GivenDisk of its own");
-  static_assert(!internal::kNames_AfterPart<Own> ||
-                    (internal::kHasAfterPart<Own, Parts, const typename Parts::Member&,
-                                             typename Own::Replica> ||
-                     ...),
-                "expected static void AfterPart(const StepContext<P>&, Replica&, "
-                "const Part::Member&, Effects<P>&), for a replica with that member");
+  static_assert(!kHasLog<Own> && !internal::has::GivenDisk<Own>,
+                "a protocol with parts has no LoggedOperation and no GivenDisk of its own");
 
   using Types = internal::ComposedTypes<Own, Parts...>;
   template <class P>
@@ -123,11 +103,14 @@ struct Composed : Own {
   static_assert(std::variant_size_v<Message> <= 64,
                 "a protocol and its parts have at most 64 messages");
 
+  // Stored traces may lack the notices of broken connections that only a part asks for.
   static constexpr std::uint32_t kBehaviour =
-      internal::BehaviourOf<Own>() + (internal::BehaviourOf<typename Parts::Protocol>() + ...);
+      (internal::declared::kBehaviour<Own> + ... +
+       internal::declared::kBehaviour<typename Parts::Protocol>)+(Types::kPartsHearOfBreaks ? 1
+                                                                                            : 0);
   static constexpr std::uint32_t kEarlierPeerBehaviours =
-      internal::EarlierPeerBehavioursOf<Own>() +
-      (internal::EarlierPeerBehavioursOf<typename Parts::Protocol>() + ...);
+      (internal::declared::kEarlierPeerBehaviours<Own> + ... +
+       internal::declared::kEarlierPeerBehaviours<typename Parts::Protocol>);
   static constexpr auto kHighlights = Types::Highlights();
 
   template <class P, class Node>
@@ -233,7 +216,7 @@ struct Composed : Own {
                                     ReplicaSet leaders) {
     const ReplicaSet own =
         stampede::NeededByClients<Own>(Promises<P>::AsOwn(cluster), progressing, leaders);
-    return (internal::kNames_NeededByClients<typename Parts::Protocol> || ...)
+    return (internal::has::NeededByClients<typename Parts::Protocol> || ...)
                ? own | progressing | leaders
                : own;
   }
@@ -266,8 +249,7 @@ struct Composed : Own {
   }
   template <class P>
   static bool KeepsTerm([[maybe_unused]] const stampede::Cluster<P>& cluster) {
-    if constexpr (internal::kNames_KeepsTerm<Own>)
-      return Own::KeepsTerm(Promises<P>::AsOwn(cluster));
+    if constexpr (internal::has::KeepsTerm<Own>) return Own::KeepsTerm(Promises<P>::AsOwn(cluster));
     return false;
   }
 
@@ -281,17 +263,39 @@ struct Composed : Own {
   using StepsOfParts = typename Types::StepsOfParts;
   using TypesOfParts = Types;
   using PartList = internal::TypeList<Parts...>;
-  static constexpr bool kHasOwnSummary = kHasSummary<Own>;
-  static constexpr bool kHasTwoSummaries =
-      kHasSummary<Own> && (kHasSummary<typename Parts::Protocol> || ...);
-  static constexpr bool kPartsBoundLeaders = (kBoundsLeaders<typename Parts::Protocol> || ...);
-  static constexpr bool kPartsConverge = (requires(const typename Parts::Protocol::Replica& state) {
-    Parts::Protocol::StateDigest(state);
-  } || ...);
+  // They hide the functions of Own, which take its types and are called through it.
+  struct GroupCanProgress;
+  struct Lie;
+  struct Servers;
 
   template <class P>
-  static Duration ShortestTimeout(const stampede::Cluster<P>& cluster) {
-    return Promises<P>(cluster).ShortestTimeout();
+  static constexpr internal::AdapterTraits<P> StampedeTraits() {
+    using Whole = stampede::Cluster<P>;
+    using Replicas = std::span<const Replica>;
+    return {
+        .sees_copies_of_requests = internal::kAdapterOf<Own>.sees_copies_of_requests,
+        .has_own_summary = kHasSummary<Own>,
+        .has_two_summaries = kHasSummary<Own> && (kHasSummary<typename Parts::Protocol> || ...),
+        .parts_bound_leaders = (kBoundsLeaders<typename Parts::Protocol> || ...),
+        .parts_converge = (internal::has::StateDigest<typename Parts::Protocol> || ...),
+        .summarize_own = &SummarizeOwn<P>,
+        .shortest_timeout =
+            [](const Whole& cluster) { return Promises<P>(cluster).ShortestTimeout(); },
+        .open_questions = &OpenQuestions,
+        .newest_members =
+            [](const Whole& cluster, const ReplicaGroup& group, Replicas replicas, ReplicaSet up) {
+              return Promises<P>(cluster).NewestMembers(group, replicas, up);
+            },
+        .parts_converged =
+            [](const Whole& cluster, const ReplicaGroup& group, Replicas replicas,
+               ReplicaSet among) { return Promises<P>(cluster).Converged(group, replicas, among); },
+        .add_digests =
+            [](const Whole& cluster, const ReplicaGroup& group, Replicas replicas, ReplicaSet among,
+               Agreement& agreement) {
+              Promises<P>(cluster).AddDigests(group, replicas, among, agreement);
+            },
+        .meets_contract = internal::CheckMembersForParts<Own, Parts...>(),
+        .list_members = &internal::ListMembersWithParts<Composed, Own, Parts...>};
   }
   template <class Part, class P>
   static bool RunsPart(const stampede::Cluster<P>& cluster, const ReplicaGroup& group) {
@@ -301,7 +305,8 @@ struct Composed : Own {
   static const auto& StateOfPart(const Replica& replica) {
     return internal::StateOfMember<Part>(replica);
   }
-  // A number for each operation that a session of the replica has under way.
+
+ private:
   static std::vector<std::uint64_t> OpenQuestions(const Replica& replica) {
     std::vector<std::uint64_t> open;
     const auto add = [&open](std::size_t place, const auto* sessions) {
@@ -315,24 +320,6 @@ struct Composed : Own {
      ...);
     return open;
   }
-  template <class P>
-  static ReplicaSet NewestMembersOf(const stampede::Cluster<P>& cluster, const ReplicaGroup& group,
-                                    std::span<const Replica> replicas, ReplicaSet up) {
-    return Promises<P>(cluster).NewestMembers(group, replicas, up);
-  }
-  template <class P>
-  static bool PartsConverged(const stampede::Cluster<P>& cluster, const ReplicaGroup& group,
-                             std::span<const Replica> replicas, ReplicaSet among) {
-    return Promises<P>(cluster).Converged(group, replicas, among);
-  }
-  template <class P>
-  static void AddDigestsOfParts(const stampede::Cluster<P>& cluster, const ReplicaGroup& group,
-                                std::span<const Replica> replicas, ReplicaSet among,
-                                Agreement& agreement) {
-    Promises<P>(cluster).AddDigests(group, replicas, among, agreement);
-  }
-
- private:
   static KnobSet<Own> OwnKnobs(const auto& context) {
     return Types::template KnobsOf<Own>(context.knobs.bits(), 0);
   }

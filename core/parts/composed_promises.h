@@ -90,7 +90,7 @@ class ComposedPromises {
 
   bool WithinFaultModel(std::span<const Replica> replicas, const ReplicaLosses& losses) const {
     bool within = true;
-    if constexpr (kNames_WithinFaultModel<Own>) {
+    if constexpr (has::WithinFaultModel<Own>) {
       within = Own::WithinFaultModel(own_, replicas, losses);
     } else {
       for (const ReplicaGroup group : own_.layout())
@@ -112,13 +112,13 @@ class ComposedPromises {
         own_.layout(), members, connectivity, summaries, [&](const ReplicaGroup& group) {
           return GroupCanProgress(group, members & group.members(), connectivity, summaries);
         });
-    if constexpr (kNames_CanProgress<Own>)
+    if constexpr (has::CanProgress<Own>)
       return core & stampede::CanProgress<Own>(own_, members, connectivity, summaries);
     return core;
   }
 
   Duration Timeout() const {
-    Duration longest = kNames_Timeout<Own> ? TimeoutOf<Own>(own_) : Duration();
+    Duration longest = has::Timeout<Own> ? TimeoutOf<Own>(own_) : Duration();
     ForEachRun([&]<class Part>(const ReplicaGroup&, const auto& inner) {
       longest = std::max(longest, TimeoutOf(inner));
     });
@@ -152,7 +152,7 @@ class ComposedPromises {
     ReplicaSet members = group.members();
     ForEachPartIn(group, [&]<class Part>(const ReplicaGroup&, const auto& inner) {
       using Inner = typename Part::Protocol;
-      if constexpr (kNames_MembersOf<Inner>) {
+      if constexpr (has::MembersOf<Inner>) {
         ReplicaSet of_newest;
         std::uint64_t newest = 0;
         for (const NodeId place : group.Inward(up)) {
@@ -174,7 +174,7 @@ class ComposedPromises {
     bool converged = true;
     ForEachPartIn(group, [&]<class Part>(const ReplicaGroup&, const auto& inner) {
       using Inner = typename Part::Protocol;
-      if constexpr (requires(const typename Inner::Replica& state) { Inner::StateDigest(state); }) {
+      if constexpr (has::StateDigest<Inner>) {
         std::optional<std::array<std::uint64_t, 4>> first;
         for (const NodeId place : group.Inward(among)) {
           const auto& state = StateOfMember<Part>(replicas[group.first + place.index()]);
@@ -196,8 +196,7 @@ class ComposedPromises {
                   Agreement& agreement) const {
     ForEachPartIn(group, [&]<class Part>(const ReplicaGroup&, const auto&) {
       using Inner = typename Part::Protocol;
-      if constexpr (!kHasLog<Inner> &&
-                    requires(const typename Inner::Replica& state) { Inner::StateDigest(state); }) {
+      if constexpr (!kHasLog<Inner> && has::StateDigest<Inner>) {
         agreement.Add(among, [&](NodeId id) {
           return Inner::StateDigest(StateOfMember<Part>(replicas[id.index()]));
         });
@@ -272,7 +271,7 @@ class ComposedPromises {
   // Replicas that are nothing but members promise what their parts do, unless the protocol says
   // less.
   bool HasOwnPromises(const ReplicaGroup& group) const {
-    return kNames_Budget<Own> || kNames_GroupBudget<Own> || kNames_GroupCanProgress<Own> ||
+    return has::Budget<Own> || has::GroupBudget<Own> || has::GroupCanProgress<Own> ||
            group.role->crashes != LayoutRole::kAnyMinority || !group.role->restarts ||
            !IsOnlyMember(NewOwn(group.replica(0)));
   }
@@ -284,7 +283,7 @@ class ComposedPromises {
                                              const Connectivity& connectivity,
                                              std::span<const ReplicaSummary> summaries) const {
     std::optional<ReplicaSet> core = members;
-    if (HasOwnPromises(group) && !kNames_CanProgress<Own>) {
+    if (HasOwnPromises(group) && !has::CanProgress<Own>) {
       core = kHasLayout<Own>
                  ? stampede::GroupCanProgress<Own>(own_, group, members, connectivity, summaries)
                  : ConnectedWithinBudget(members, OwnBudget(group), connectivity);

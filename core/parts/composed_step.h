@@ -15,22 +15,10 @@
 #include "stampede/core/hash.h"
 #include "stampede/core/parts/composed_types.h"
 #include "stampede/core/parts/forward.h"
+#include "stampede/core/parts/part_members.h"
 #include "stampede/core/parts/part_names.h"
 
 namespace stampede::internal {
-
-STAMPEDE_MEMBER_PROBE(AfterPart);
-
-// Whether Own has an AfterPart for this kind of replica, with the member as `Argument`.
-template <class Own, class Part, class Argument, class Kind>
-inline constexpr bool kHasAfterPart = kCountFields<typename Part::Member, Kind> != 0 &&
-                                      requires(const StepContext<Own>& context, Kind& kind,
-                                               Argument member, Effects<Own>& out) {
-  Own::AfterPart(context, kind, member, out);
-};
-template <class Own, class Part, class Argument, class... Kinds>
-inline constexpr bool kHasAfterPart<Own, Part, Argument, std::variant<Kinds...>> =
-    (kHasAfterPart<Own, Part, Argument, Kinds> || ...);
 
 // A sync's token says above these bits who began it.
 inline constexpr int kTokenBits = 56;
@@ -82,6 +70,34 @@ class ComposedStep {
   template <class Message>
   void OnMessage(NodeId from, const Message& message) {
     StepOwn(Receive<Own>{from, message});
+  }
+  // All parts of a node share its connection to a peer.
+  void OnMessage(NodeId from, const ConnectionBroke& notice) {
+    (TellOfBreak<Parts>(from), ...);
+    if constexpr (kHearsOfBreaks<typename Own::Message>) StepOwn(Receive<Own>{from, notice});
+  }
+  template <class Part>
+  void TellOfBreak([[maybe_unused]] NodeId peer) {
+    if constexpr (kHearsOfBreaks<typename Part::Protocol::Message>) {
+      using Sessions = typename Part::Sessions;
+      const auto is_in = [&](const ReplicaGroup& group) {
+        return !peer.is_client() && group.members().Contains(peer);
+      };
+      if (FindField<typename Part::Member>(self_) != nullptr) {
+        const ReplicaGroup group = context_.group();
+        if (is_in(group))
+          OnMessageOf<Part>(peer, {.group = group.number, .shift = {}}, ConnectionBroke());
+        if (peer.is_client() ? kCountFields<Sessions, ClientOf<Own>> != 0
+                             : kCountFields<Sessions, typename Own::Replica> != 0)
+          OnMessageOf<Part>(peer, {.group = group.number, .from_session = true, .shift = {}},
+                            ConnectionBroke());
+      }
+      for (const ReplicaGroup group : context_.layout()) {
+        if (is_in(group))
+          OnMessageOf<Part>(peer, {.group = group.number, .to_session = true, .shift = {}},
+                            ConnectionBroke());
+      }
+    }
   }
   template <class Part, std::size_t kType>
   void OnMessage(NodeId from, const PartMessage<Part, kType>& message) {
@@ -266,15 +282,11 @@ class ComposedStep {
   }
   template <class Part>
   void AfterPart() {
-    if constexpr (kNames_AfterPart<Own>) {
+    if constexpr (HasName<part_rows::AfterPartRow, Own>()) {
       CallOwn([](const auto& context, auto& kind, auto& done) {
         auto* member = FindField<typename Part::Member>(std::as_const(kind));
         if constexpr (requires { Own::AfterPart(context, kind, *member, done); }) {
           if (member != nullptr) Own::AfterPart(context, kind, *member, done);
-        } else {
-          static_assert(!kHasAfterPart<Own, Part, typename Part::Member&,
-                                       std::remove_reference_t<decltype(kind)>>,
-                        "AfterPart takes the member as const Part::Member&");
         }
       });
     }

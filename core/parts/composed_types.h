@@ -58,20 +58,8 @@ inline constexpr auto kMessageNames = MessageTypeNames<P>();
 template <class P>
 inline constexpr std::size_t kCountHighlights = 0;
 template <class P>
-requires kNames_kHighlights<P>
+requires has::kHighlights<P>
 inline constexpr std::size_t kCountHighlights<P> = P::kHighlights.size();
-
-template <class P>
-constexpr std::uint32_t BehaviourOf() {
-  if constexpr (requires { P::kBehaviour; }) return P::kBehaviour;
-  return 0;
-}
-
-template <class P>
-constexpr std::uint32_t EarlierPeerBehavioursOf() {
-  if constexpr (requires { P::kEarlierPeerBehaviours; }) return P::kEarlierPeerBehaviours;
-  return 0;
-}
 
 // Which group's business a message is. A replica may be a member and have a session as well.
 struct PartRoute {
@@ -186,9 +174,14 @@ struct ComposedTypes {
   }
 
   static constexpr bool kSendsItself = !std::same_as<typename Own::Message, NoMessages>;
+  static constexpr bool kPartsHearOfBreaks =
+      (kHearsOfBreaks<typename Parts::Protocol::Message> || ...);
+  // The network sends the notice to the node as a whole.
+  using Notice = std::conditional_t<kPartsHearOfBreaks && !kHearsOfBreaks<typename Own::Message>,
+                                    std::variant<ConnectionBroke>, std::variant<>>;
   using Message =
       typename JoinedVariants<std::conditional_t<kSendsItself, typename Own::Message, NoMessages*>,
-                              MessagesOf<Parts>...>::Type;
+                              MessagesOf<Parts>..., Notice>::Type;
   template <class Part>
   static constexpr std::size_t kFirstMessage =
       Before<Part>({kSendsItself ? MessageTypeCount<Own>() : 0,

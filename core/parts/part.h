@@ -16,21 +16,12 @@
 #include <vector>
 
 #include "stampede/core/check.h"
+#include "stampede/core/contract/literal.h"
 #include "stampede/core/parts/part_names.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/show.h"
 
 namespace stampede {
-
-// A string literal as a template argument.
-template <std::size_t kSize>
-struct PartName {
-  constexpr PartName(const char (&name)[kSize]) {  // NOLINT(google-explicit-constructor)
-    std::copy_n(name, kSize, letters.begin());
-  }
-  constexpr std::string_view view() const { return {letters.data(), kSize - 1}; }
-  std::array<char, kSize> letters{};
-};
 
 // The Message of a protocol that sends nothing but what its parts send.
 struct NoMessage {
@@ -42,7 +33,7 @@ using NoMessages = std::variant<NoMessage>;
 // The protocol `Inner`, as a part. `kNameText` begins the names of its messages, timers, knobs,
 // marks, defects and invariants. The embedding protocol's Config has a field of that name with the
 // part's Config.
-template <class Inner, PartName kNameText>
+template <class Inner, internal::Literal kNameText>
 struct Part {
   using Protocol = Inner;
   using Config = ConfigOf<Inner>;

@@ -128,15 +128,6 @@ inline std::string FindContradiction(const StatedGuarantees& stated) {
   return "the guarantee " + std::string(EnumName(both[0])) + " is both declared and waived";
 }
 
-// P::kGuarantees and P::kWaives. Adapters that read them at run time specialize it as a variable.
-template <class P>
-inline constexpr StatedGuarantees kGuaranteesOf = [] {
-  StatedGuarantees stated;
-  if constexpr (requires { P::kGuarantees; }) stated.declared = P::kGuarantees;
-  if constexpr (requires { P::kWaives; }) stated.waived = P::kWaives;
-  return stated;
-}();
-
 namespace internal {
 
 // What the checks of one run have seen of guarantees.

@@ -23,6 +23,7 @@
 #include <variant>
 
 #include "stampede/core/check.h"
+#include "stampede/core/contract/unlisted_member.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/internal/kinds.h"
@@ -100,7 +101,8 @@ constexpr bool HasWireForm() {
   } else if constexpr (WireLog<T>) {
     return HasWireForm<LogEntryOf<T>, Owners...>();
   } else if constexpr (WireStruct<T>) {
-    return AllHaveWireForm<T, Owners...>(static_cast<const FieldTypesOf<T>*>(nullptr));
+    return ListsAllMembers<T>::kValue &&
+           AllHaveWireForm<T, Owners...>(static_cast<const FieldTypesOf<T>*>(nullptr));
   } else if constexpr (kIsVariant<T> || kIsTuple<T>) {
     return AllHaveWireForm<Owners...>(static_cast<const T*>(nullptr));
   } else if constexpr (kIsOptional<T> || kIsArray<T>) {

@@ -116,6 +116,16 @@ class ChecksOfPart {
       return checks.Conclude(group);
     });
   }
+  std::optional<Violation> LookAtConditions(const Observation<P>& seen, bool is_final) {
+    if (!Checks::kHasConditions) return std::nullopt;
+    return AskEachGroup(seen, [is_final](Checks& checks, const Observation<Inner>& group) {
+      return checks.LookAtConditions(group, is_final);
+    });
+  }
+  static bool HasCondition(std::string_view name) {
+    return name.starts_with(Prefixed("")) &&
+           Checks::HasCondition(name.substr(Part::kName.size() + 1));
+  }
   // Calls ask(timeliness, observation) for each group, up to the first violation.
   template <class Question>
   std::optional<Violation> AskAboutLeaders([[maybe_unused]] const Observation<P>& seen,
@@ -303,16 +313,21 @@ class ChecksOfPart {
 };
 
 // A ChecksOfPart for each part of P.
-template <class P>
-struct PartChecks {
-  using Type = std::tuple<>;
+template <class P, class... Parts>
+struct ChecksOfParts {
+  using Type = std::tuple<ChecksOfPart<P, Parts>...>;
+  static constexpr bool kHaveConditions = (ChecksOfPart<P, Parts>::Checks::kHasConditions || ...);
+  static bool HasCondition([[maybe_unused]] std::string_view name) {
+    return kHaveConditions && (ChecksOfPart<P, Parts>::HasCondition(name) || ...);
+  }
 };
 template <class P>
+struct PartChecks : ChecksOfParts<P> {};
+template <class P, class... Parts>
+ChecksOfParts<P, Parts...> ChecksOfList(TypeList<Parts...>);
+template <class P>
 requires kHasParts<P>
-struct PartChecks<P> {
-  template <class... Parts>
-  static std::tuple<ChecksOfPart<P, Parts>...>* Of(TypeList<Parts...>);
-  using Type = std::remove_pointer_t<decltype(Of(typename P::PartList()))>;
+struct PartChecks<P> : decltype(ChecksOfList<P>(typename P::PartList())) {
 };
 
 }  // namespace internal

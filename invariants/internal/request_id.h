@@ -1,4 +1,4 @@
-// What the log invariants know of a RequestId (core/contract/log.h), whatever its fields are
+// What the log invariants know of a RequestId (docs/contract.md), whatever its fields are
 // called.
 #ifndef STAMPEDE_INVARIANTS_INTERNAL_REQUEST_ID_H_
 #define STAMPEDE_INVARIANTS_INTERNAL_REQUEST_ID_H_

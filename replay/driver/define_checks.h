@@ -47,6 +47,10 @@ class DriverChecks final : public ProtocolChecks<P, Checks, AnyDriverChecks> {
     return false;
   }
 
+  void ListMembers([[maybe_unused]] std::vector<ListedClass>& classes) const override {
+    if constexpr (requires { Checks::ListMembers(classes); }) Checks::ListMembers(classes);
+  }
+
   std::optional<std::size_t> CountEvents() const override {
     if constexpr (kHasClients<P>) {
       if (!history().complete()) return std::nullopt;

@@ -74,7 +74,7 @@ class ProtocolValues final : public AnyValues {
 
   absl::Status GiveDisks([[maybe_unused]] ValueReader& in,
                          [[maybe_unused]] AnyNodes* nodes) const override {
-    if constexpr (requires { typename P::GivenDisk; }) {
+    if constexpr (internal::has::GivenDisk<P>) {
       std::map<NodeId, typename P::GivenDisk> given;
       ReadValue(in, given);
       if (nodes == nullptr) return absl::OkStatus();
@@ -92,11 +92,10 @@ class ProtocolValues final : public AnyValues {
       }
       return absl::OkStatus();
     } else {
-      return absl::InvalidArgumentError(
-          std::same_as<DurableOf<P>, NoDurable>
-              ? "the protocol keeps nothing on its disks"
-              : "the protocol's Durable cannot be read from JSON: it "
-                "needs GivenDisk and MakeDisks (core/contract/setup.h)");
+      return absl::InvalidArgumentError(std::same_as<DurableOf<P>, NoDurable>
+                                            ? "the protocol keeps nothing on its disks"
+                                            : "the protocol's Durable cannot be read from JSON: it "
+                                              "needs GivenDisk and MakeDisks (docs/contract.md)");
     }
   }
 
@@ -178,22 +177,32 @@ class ProtocolValues final : public AnyValues {
 };
 
 template <class P>
+std::vector<ListedClass> MembersOfProtocol() {
+  std::vector<ListedClass> classes = {
+      ListMembers<P>("protocol " + std::string(ProtocolName<P>()), protocol_rows::Table())};
+  if (const auto list = kAdapterOf<P>.list_members) list(classes);
+  if constexpr (kHasLog<P>) classes.push_back(ListMembers<P>("replicated log", log_rows::Table()));
+  return classes;
+}
+
+template <class P>
 ProtocolTable TableOf(std::unique_ptr<AnyDriverChecks> checks) {
   ProtocolTable table;
   table.name = ProtocolName<P>();
   table.title = ProtocolTitle<P>();
   table.defects = DefectsOf<P>();
-  if constexpr (requires { P::kHighlights; }) {
+  if constexpr (internal::has::kHighlights<P>) {
     for (const auto& [mark, label] : P::kHighlights)
       table.highlights.emplace_back(static_cast<std::size_t>(mark), label);
   }
-  if constexpr (requires { P::kHoldsBeyondFaultModel; }) {
+  if constexpr (internal::has::kHoldsBeyondFaultModel<P>) {
     table.holds_beyond_fault_model.emplace(P::kHoldsBeyondFaultModel.begin(),
                                            P::kHoldsBeyondFaultModel.end());
   }
   table.has_disks = !std::same_as<DurableOf<P>, NoDurable>;
   table.has_parts = kHasParts<P>;
-  if constexpr (requires { P::kBehaviour; }) table.behaviour = P::kBehaviour;
+  table.behaviour = declared::kBehaviour<P>;
+  table.members = &MembersOfProtocol<P>;
   table.slips = &SlipsOf<P>;
   table.options = std::unique_ptr<const AnyOptions>(new ProtocolOptions<P>());
   table.values = std::unique_ptr<const AnyValues>(new ProtocolValues<P>());
@@ -206,7 +215,11 @@ ProtocolTable TableOf(std::unique_ptr<AnyDriverChecks> checks) {
 
 template <class P>
 std::unique_ptr<ProtocolDriver> NewProtocolDriver() {
-  return internal::NewDriver(internal::TableOf<P>(internal::NewDeclaredChecks<P>()));
+  if constexpr (internal::MeetsContract<P>()) {
+    return internal::NewDriver(internal::TableOf<P>(internal::NewDeclaredChecks<P>()));
+  } else {
+    return nullptr;
+  }
 }
 
 }  // namespace stampede

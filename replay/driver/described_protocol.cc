@@ -265,7 +265,24 @@ StatedGuarantees DescribedProtocol::guarantees() const {
   return table_->checks->guarantees();
 }
 std::vector<std::string> DescribedProtocol::slips() const {
-  return table_->slips();
+  return table_->slips == nullptr ? std::vector<std::string>() : table_->slips();
+}
+
+std::vector<ListedClass> DescribedProtocol::members() const {
+  if (table_->members == nullptr) return {};
+  std::vector<ListedClass> classes = table_->members();
+  table_->checks->ListMembers(classes);
+  return classes;
+}
+
+absl::Status DescribedProtocol::CheckHuntable() const {
+  if (!facts().lacks_operations) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      std::string(name()) +
+      " has clients, but no way to draw their operations, so it can only run scenarios. Add: "
+      "static "
+      "Operation DrawOperation(const Cluster<P>&, std::uint64_t key, std::uint16_t client, "
+      "std::uint64_t index)");
 }
 std::string DescribedProtocol::usual_config() const {
   return ConfigText(*table_, *table_->options);

@@ -55,6 +55,8 @@ class DescribedProtocol : public ProtocolDriver {
   StatedGuarantees guarantees() const override;
   bool Allows(Sabotage sabotage, const RunSpec& spec) const override;
   std::vector<std::string> slips() const override;
+  std::vector<ListedClass> members() const override;
+  absl::Status CheckHuntable() const override;
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }
   std::string usual_config() const override;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/contract/table.h"
 #include "stampede/core/defect.h"
 #include "stampede/core/network.h"
 #include "stampede/core/settings/setting_info.h"
@@ -205,6 +206,10 @@ class ProtocolDriver {
   virtual bool Allows(Sabotage, const RunSpec& /*spec*/) const { return false; }
   // Mistakes in its types that hide something from the checks, one sentence each.
   virtual std::vector<std::string> slips() const { return {}; }
+  // The members that its classes have, and the defaults of those that they lack.
+  virtual std::vector<internal::ListedClass> members() const { return {}; }
+  // An error if it can only run scenarios.
+  virtual absl::Status CheckHuntable() const { return absl::OkStatus(); }
   // The time that a run of `spec` has to recover after healing, unless a scenario names another.
   virtual Duration LivenessBoundOf(const RunSpec& /*spec*/) const { return kLeastLivenessBound; }
   // The protocol's behaviour version; see replay/trace.h.

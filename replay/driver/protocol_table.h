@@ -81,6 +81,7 @@ class AnyDriverChecks : public AnyChecks {
   virtual std::vector<std::pair<std::string, std::string>> Describe() const = 0;
 
   virtual bool IsChecked(std::string_view name) const = 0;
+  virtual void ListMembers(std::vector<ListedClass>& classes) const = 0;
 
   // The clients' history; driver_history.h reads it.
   struct Event {
@@ -123,6 +124,7 @@ struct ProtocolTable {
   bool has_parts = false;
   std::uint32_t behaviour = 0;
   std::vector<std::string> (*slips)() = nullptr;
+  std::vector<ListedClass> (*members)() = nullptr;  // null unless the protocol is C++
   // As ProtocolDriver::CallFromStart(); null unless it shares starts.
   std::optional<std::string> (*call_from_start)(const AnyOptions&, std::uint64_t seed,
                                                 const std::function<std::string()>&) = nullptr;

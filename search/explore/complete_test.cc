@@ -25,7 +25,6 @@ namespace complete {
 
 enum class Flaw {
   kNone,
-  kUnlisted,
   kPartialHash,
   kForgetfulInvariant,
   kReadsClock,
@@ -53,11 +52,6 @@ struct Pings {
     std::uint64_t last = 0;
     STAMPEDE_FIELDS(Whole, first, last)
   };
-  struct Unlisted {
-    std::uint64_t first = 0;
-    std::uint64_t last = 0;
-    STAMPEDE_FIELDS(Unlisted, last)
-  };
   struct PartialHash {
     std::uint64_t first = 0;
     std::uint64_t last = 0;
@@ -66,9 +60,7 @@ struct Pings {
     friend bool operator==(const PartialHash&, const PartialHash&) = default;
   };
   struct Replica {
-    std::conditional_t<kFlaw == Flaw::kUnlisted, Unlisted,
-                       std::conditional_t<kFlaw == Flaw::kPartialHash, PartialHash, Whole>>
-        got;
+    std::conditional_t<kFlaw == Flaw::kPartialHash, PartialHash, Whole> got;
     STAMPEDE_FIELDS(Replica, got)
   };
 
@@ -179,8 +171,6 @@ MATCHER_P2(Says, code, text, "") {
 
 TEST(Complete, IsNotSaidWhereStatesMayHaveBeenMerged) {
   EXPECT_THAT(SearchPings<Flaw::kNone>(), Says(0, "COMPLETE"));
-  EXPECT_THAT(SearchPings<Flaw::kUnlisted>(),
-              Says(4, "Unlisted has a member that STAMPEDE_FIELDS lacks"));
   EXPECT_THAT(SearchPings<Flaw::kPartialHash>(), Says(4, "share a fingerprint"));
 }
 
@@ -352,6 +342,3 @@ INSTANTIATE_TEST_SUITE_P(Shipped, ShippedSearchTest,
 
 }  // namespace complete
 }  // namespace stampede
-
-// See CMakeLists.txt.
-extern "C" void __wrap_StampedeUnlistedMember() {}  // NOLINT: the linker chooses the name

@@ -14,7 +14,6 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/slips.h"
 #include "stampede/core/internal/suggest.h"
 #include "stampede/core/json.h"
 #include "stampede/core/run_position.h"
@@ -321,10 +320,8 @@ absl::StatusOr<ExploreReport> Explore(const ProtocolDriver& protocol, const Expl
   }
   report.unsaved = found.unsaved;
   report.bounds = internal::BoundsOf(options, protocol, *spec, **nodes);
-  report.merged = protocol.slips();
-  std::erase_if(report.merged, std::not_fn(internal::IsOfUnlistedMember));
   const std::set<std::string>& merged = (*nodes)->findings().merged;
-  report.merged.insert(report.merged.end(), merged.begin(), merged.end());
+  report.merged.assign(merged.begin(), merged.end());
   if (!found.violation.has_value()) return report;
   report.schedule = *std::move(world);
   ReplayInTheWorld(found, **nodes, protocol, report);

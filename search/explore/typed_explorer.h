@@ -73,6 +73,9 @@ class TypedExplorer final : public Explorer {
       typename internal::TypedNodes<P, Checks>::Operations asked(cluster.clients);
       for (std::size_t client = 0; client < operations.size(); ++client) {
         for (const std::string& json : operations[client]) {
+          if (json.empty() && internal::kLacksOperations<P>)
+            return absl::InvalidArgumentError(
+                name + " has no DrawOperation: give each operation with --invoke");
           const std::size_t index = asked[client].size() + 1;
           asked[client].push_back(
               json.empty() ? Draw(cluster, static_cast<std::uint16_t>(client), index) : Read(json));

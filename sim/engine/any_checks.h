@@ -30,6 +30,7 @@ class AnyChecks {
   virtual bool halted() const = 0;
   virtual bool undecided() const = 0;
   virtual bool demands_liveness() const = 0;
+  virtual bool has_conditions() const { return false; }  // an Eventually
   virtual bool IsOfLiveness(std::string_view invariant) const = 0;
 
   // The run has healed, and no event is left.

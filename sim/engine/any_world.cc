@@ -56,7 +56,23 @@ void AnyWorld::Adopt(std::unique_ptr<AnyNodes> nodes) {
   nodes_.Reset(std::move(nodes));
 }
 
-void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
+std::optional<Time> AnyWorld::EndOfLatestFault() const {
+  if (calm_since() == Time(Calm::kNever)) return std::nullopt;
+  return std::max(calm_since(), lost_at());
+}
+
+bool AnyWorld::HasNoEventLeft() const {
+  if (network().in_flight() > 0) return false;
+  for (const NodeId id : connectivity().running()) {
+    if (WaitsForDisk(id)) return false;
+    for (std::size_t timer = 0; timer < nodes().facts().vocabulary.timers.size(); ++timer) {
+      if (IsTimerSet(id, static_cast<std::uint8_t>(timer))) return false;
+    }
+  }
+  return true;
+}
+
+void AnyWorld::Start(const RunSettings& options, std::uint64_t seed, bool tracks_calm) {
   const RunState fresh;
   RunState::operator=(fresh);  // a copy, unlike a move, leaves the containers their memory
   entropy_salt_ = options.entropy_salt;
@@ -75,7 +91,7 @@ void AnyWorld::Start(const RunSettings& options, std::uint64_t seed) {
   queue_.Start(options.network.salt);
   timers_.Start(slots_, nodes().facts().vocabulary.timers.size(), options.manual_timers);
   clocks_.Start(slots_, options.network.salt, options.clock_offset_max);
-  calm_.Start(nodes().facts().bounds_leaders, options, nodes().ShortestTimeout());
+  calm_.Start(tracks_calm || nodes().facts().bounds_leaders, options, nodes().ShortestTimeout());
   guesses_roles_ = options.guess_roles;
   holds_syncs_ = options.served;
   if (guesses_roles_) guess_.Start(slots_);

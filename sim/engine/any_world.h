@@ -103,7 +103,8 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
 
   // Begins a run, and reuses the memory of earlier ones. REQUIRES: `options` are valid RunOptions
   // of the protocol. `seed` is used only in the message of a failed check.
-  void Start(const RunSettings& options, std::uint64_t seed);
+  // With `tracks_calm`, or BoundsOfLeaders, the World knows when the latest fault ended.
+  void Start(const RunSettings& options, std::uint64_t seed, bool tracks_calm = false);
 
   // Advances virtual time until one node has taken a step. Returns false, with now() at `end`, if
   // no event is left before that. If `end` is kForever, also returns false once nothing more can
@@ -165,6 +166,8 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   // See Observation::calm_since. REQUIRES: the protocol has bounds for its leaders.
   Time calm_since() const { return network().held() > 0 ? Time(Calm::kNever) : calm_.since(); }
   Time lost_at() const { return calm_.lost_at(); }
+  std::optional<Time> EndOfLatestFault() const override;
+  bool HasNoEventLeft() const override;
   // The hash of everything that has happened in the run so far.
   std::uint64_t fingerprint() const { return fingerprint_; }
   const RunSettings& settings() const { return *parts_.settings; }

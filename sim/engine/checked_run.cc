@@ -44,7 +44,7 @@ void CheckedRun::Start(const RunSettings& options, const NodeSlots& size, std::u
   idle_ = {};
   post_recovery_.Start(options.exam);
   checks_->Start(options);
-  world_->Start(options, seed);
+  world_->Start(options, seed, checks_->has_conditions());
 }
 
 void CheckedRun::GoOnAs(std::uint64_t seed) {

@@ -31,6 +31,7 @@ struct ProtocolFacts {
   bool has_files = false;
   bool draws_operations = false;  // it has DrawOperation without a kind
   bool draws_kinds = false;       // and with one
+  bool lacks_operations = false;  // its clients need DrawOperation, and it has none
   bool has_timer_values = false;
   bool bounds_leaders = false;  // it or a part has BoundsOfLeaders
   bool syncs_fail = false;
@@ -52,42 +53,23 @@ template <class P>
 inline constexpr bool kExamines = requires {
   &P::Aim::Examine;
 };
-template <class P>
-inline constexpr bool kHasWallClock = requires {
-  requires P::kHasWallClock;
-};
 
 // The harness's client believes one reply, and a Byzantine leader keeps no BoundsOfLeaders.
 template <class P>
 inline constexpr bool kSupportsByzantine =
     !kHasLayout<P> && !kHasParts<P> && !kHasFiles<P> && !kExamines<P> && !kBoundsLeaders<P> &&
-    requires(const Cluster<P>& cluster) {
-  P::Budget(cluster);
-};
-
-template <class P>
-inline constexpr bool kHasLieHook = requires(const Context<P>& context,
-                                             const typename P::Replica& replica, std::uint64_t bits,
-                                             typename P::Message& message) {
-  P::Lie(context, replica, NodeId(), bits, message);
-};
+    internal::has::Budget<P>;
 
 template <class E>
 inline constexpr auto kNamesOf = EnumNames(E{});
 template <class P>
 inline constexpr auto kMessageNamesOf = [] {
-  if constexpr (requires { typename P::Message; }) {
+  if constexpr (has::Message<P>) {
     return MessageTypeNames<P>();
   } else {
     return Names();  // options can be drawn for less than a whole protocol
   }
 }();
-
-template <class P>
-constexpr std::uint8_t CountActionsOf() {
-  if constexpr (requires { P::kHostedActions; }) return P::kHostedActions.size();
-  return 0;
-}
 
 }  // namespace internal
 
@@ -102,7 +84,7 @@ inline constexpr ProtocolFacts kFactsOf = {
                    0,
                    {},
                    kVersionsOf<P>,
-                   internal::CountActionsOf<P>()},
+                   internal::kAdapterOf<P>.actions},
     .marks = internal::kNamesOf<MarkOf<P>>,
     .statuses = internal::kNamesOf<StatusOf<P>>,
     .knobs = internal::kNamesOf<KnobOf<P>>,
@@ -113,14 +95,15 @@ inline constexpr ProtocolFacts kFactsOf = {
     .has_files = kHasFiles<P>,
     .draws_operations = kDrawsOperations<P>,
     .draws_kinds = kHasOperationKinds<P>,
+    .lacks_operations = internal::kLacksOperations<P>,
     .has_timer_values = kHasTimerValues<P>,
     .bounds_leaders = kWatchesLeaders<P>,
-    .syncs_fail = kSyncsFail<P>,
-    .has_sockets = kHasSockets<P>,
+    .syncs_fail = internal::kAdapterOf<P>.syncs_fail,
+    .has_sockets = internal::kAdapterOf<P>.has_sockets,
     .has_harness = internal::kExamines<P>,
-    .has_wall_clock = internal::kHasWallClock<P>,
+    .has_wall_clock = internal::kAdapterOf<P>.has_wall_clock,
     .supports_byzantine = internal::kSupportsByzantine<P>,
-    .has_lie_hook = internal::kHasLieHook<P>,
+    .has_lie_hook = internal::has::Lie<P>,
     .has_object_store = kHasObjectStore<P>,
     .rotates_leaders = kRotatesLeaders<P>};
 

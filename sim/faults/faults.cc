@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "stampede/core/internal/slips.h"
+#include "stampede/core/contract/unlisted_member.h"
 #include "stampede/core/internal/visit.h"
 #include "stampede/sim/faults/fault_table.h"
 

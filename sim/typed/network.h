@@ -19,10 +19,12 @@ class SimulatedNetwork : public AnyNetwork {
     AnyNetwork::Start(slots, types, options);
     bodies_.clear();
     body_count_ = 0;
-    if constexpr (kHearsOfBreaks<Message>) {
-      notice_type_ = static_cast<std::uint8_t>(Message(ConnectionBroke()).index());
+    post_notice_ = nullptr;
+    if (const auto notice = internal::NoticeOfBreak<Message>()) {
+      notice_type_ = static_cast<std::uint8_t>(notice->index());
       post_notice_ = [](AnyNetwork& network, std::uint32_t place) {
-        static_cast<SimulatedNetwork&>(network).NewBody(place) = ConnectionBroke();
+        static_cast<SimulatedNetwork&>(network).NewBody(place) =
+            *internal::NoticeOfBreak<Message>();
       };
     }
   }

@@ -44,6 +44,11 @@ class ProtocolChecks : public Base {
     if constexpr (requires { checks_.demands_liveness(); }) return checks_.demands_liveness();
     return true;
   }
+  bool has_conditions() const final {
+    return requires {
+      requires Checks::kHasConditions;
+    };
+  }
   bool IsOfLiveness([[maybe_unused]] std::string_view invariant) const final {
     if constexpr (requires { Checks::IsOfLiveness(invariant); })
       return Checks::IsOfLiveness(invariant);

@@ -37,6 +37,7 @@ class ProtocolNodes final : public AnyNodes {
   using Message = typename P::Message;
   using Replica = typename P::Replica;
   using Durable = DurableOf<P>;
+  static constexpr const internal::AdapterTraits<P>& kAdapter = internal::kAdapterOf<P>;
 
   ProtocolNodes() : AnyNodes(kFactsOf<P>) {}
 
@@ -161,31 +162,25 @@ class ProtocolNodes final : public AnyNodes {
     input_.event = stampede::Invoke<P>{workload_.TakeOperation(turn_.node.index()), number};
     Step();
   }
-  void SetFileFaults(std::size_t slot, const FaultState& all,
-                     [[maybe_unused]] bool healed) override {
-    [[maybe_unused]] const NodeFaults& faults = all.node(slot);
-    if constexpr (requires { P::SetStalls(replicas_[slot], all.stalls(), healed); })
-      P::SetStalls(replicas_[slot], all.stalls(), healed);
+  void SetFileFaults(std::size_t slot, const FaultState& all, bool healed) override {
+    const NodeFaults& faults = all.node(slot);
+    if (const auto set = kAdapter.set_stalls) set(replicas_[slot], all.stalls(), healed);
     if constexpr (kHasObjectStore<P>) {
       store_faults_ = {faults.store_errors_before, faults.store_errors_after,
                        faults.store_throttling,    faults.store_stale_lists,
                        faults.store_short_pages,   faults.store_empty_pages,
                        faults.store_conflicts};
     }
-    if constexpr (kHasFiles<P>) {
-      P::SetFileFaults(replicas_[slot],
-                       {faults.disk_full, faults.read_errors, faults.short_writes,
-                        faults.sync_errors, faults.resets, faults.fragments, faults.full_buffers,
-                        faults.clock_set_back, faults.stopped, faults.lost_replies});
-    } else if constexpr (internal::kHasWallClock<P> &&
-                         requires { replicas_[slot].clock_set_back; }) {
-      replicas_[slot].clock_set_back = faults.clock_set_back;
+    if (const auto set = kAdapter.set_faults) {
+      set(replicas_[slot],
+          {faults.disk_full, faults.read_errors, faults.short_writes, faults.sync_errors,
+           faults.resets, faults.fragments, faults.full_buffers, faults.clock_set_back,
+           faults.stopped, faults.lost_replies});
     }
   }
-  bool KillProcesses([[maybe_unused]] std::size_t slot) override {
-    if constexpr (requires { P::KillProcesses(replicas_[slot]); })
-      return P::KillProcesses(replicas_[slot]);
-    return false;
+  bool KillProcesses(std::size_t slot) override {
+    const auto kill = kAdapter.kill_processes;
+    return kill && kill(replicas_[slot]);
   }
   void Renew(std::size_t slot) override {
     if (slot >= slots_.replicas) {
@@ -199,7 +194,7 @@ class ProtocolNodes final : public AnyNodes {
   }
   bool End([[maybe_unused]] std::size_t slot, [[maybe_unused]] std::uint64_t step,
            [[maybe_unused]] Time now) override {
-    if constexpr (requires { P::End(replicas_[slot]); }) {
+    if constexpr (internal::has::End<P>) {
       RunPosition& position = *turn_.position;
       if (step == position.fatal_step) return false;
       position.BeginStep(step, now, slots_.IdOf(slot));
@@ -303,7 +298,7 @@ class ProtocolNodes final : public AnyNodes {
       const Durable latest = disks_[slot].writes.latest(synced);
       // A hosted node has not really got to the writes behind a blocking sync.
       Lose(slot, loss == DiskLoss::kKilled ? DiskLoss::kNothing : loss, unsynced, 0);
-      P::KeepParts(synced, latest, loss, key, durable_[slot]);
+      kAdapter.keep_parts(synced, latest, loss, key, durable_[slot]);
     } else {
       Lose(slot, loss, unsynced, key);
     }
@@ -328,7 +323,7 @@ class ProtocolNodes final : public AnyNodes {
   }
   Duration Timeout() const override { return TimeoutOf<P>(options_.cluster); }
   Duration ShortestTimeout() const override {
-    if constexpr (kHasParts<P>) return P::ShortestTimeout(options_.cluster);
+    if constexpr (kHasParts<P>) return kAdapter.shortest_timeout(options_.cluster);
     return Timeout();
   }
   ReplicaSet NewestMembers(ReplicaSet up) const override {
@@ -344,7 +339,8 @@ class ProtocolNodes final : public AnyNodes {
   }
 
   std::size_t StatusOf([[maybe_unused]] std::size_t slot) const override {
-    if constexpr (kHasStatus<P>) return static_cast<std::size_t>(P::StatusOf(replicas_[slot]));
+    if constexpr (internal::has::StatusOf<P>)
+      return static_cast<std::size_t>(P::StatusOf(replicas_[slot]));
     return 0;
   }
   Question NextQuestion(bool has_copies) override { return workload_.NextQuestion(has_copies); }
@@ -356,9 +352,8 @@ class ProtocolNodes final : public AnyNodes {
   std::string DescribeWait(std::uint16_t client) const override {
     return workload_.DescribeWait(client);
   }
-  std::vector<std::string> DescribeThreads([[maybe_unused]] std::size_t slot) const override {
-    if constexpr (requires { P::DescribeThreads(replicas_[slot]); })
-      return P::DescribeThreads(replicas_[slot]);
+  std::vector<std::string> DescribeThreads(std::size_t slot) const override {
+    if (const auto describe = kAdapter.describe_threads) return describe(replicas_[slot]);
     return {};
   }
   std::uint64_t StateFingerprint() const override {
@@ -428,7 +423,7 @@ class ProtocolNodes final : public AnyNodes {
         // A twin hears answers to what it never asked, so its assertions may fail.
         if (has_failed()) effects_.Clear();
         internal::EraseSendsBeyond(options_.cluster.replicas, slots_.clients, effects_);
-        if constexpr (internal::kHasLieHook<P>) {
+        if constexpr (internal::has::Lie<P>) {
           turn_.position->EnterStep();
           if (!turn_.healed)
             internal::TellLies(options_.byzantine, ContextOf(id), id, replicas_[id.index()],
@@ -567,7 +562,7 @@ class ProtocolNodes final : public AnyNodes {
       StepNode<P>(context, replica, input_, effects_);
       turn_.position->LeaveStep();
     };
-    if constexpr (kHasStatus<P>) {
+    if constexpr (internal::has::StatusOf<P>) {
       const auto from = P::StatusOf(replica);
       step();
       const auto to = P::StatusOf(replica);

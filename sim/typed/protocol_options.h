@@ -44,23 +44,14 @@ class ProtocolOptions final : public AnyOptions {
   void Vary(std::uint64_t key, const FixedSettings& fixed) override {
     VaryCluster<P>(key, options_.cluster, fixed);
   }
-  void ChooseStart([[maybe_unused]] std::uint16_t start) override {
-    if constexpr (requires { P::ChooseStart(start, options_); }) P::ChooseStart(start, options_);
+  void ChooseStart(std::uint16_t start) override {
+    if (const auto choose = internal::kAdapterOf<P>.choose_start) choose(start, options_);
   }
   void TakeLoad() override {
-    if constexpr (requires { P::TakeLoad(options_.cluster); }) P::TakeLoad(options_.cluster);
+    if (const auto take = internal::kAdapterOf<P>.take_load) take(options_.cluster);
   }
   absl::Status ValidateCluster() const override {
-    absl::Status status = stampede::ValidateCluster<P>(options_.cluster);
-    // Without the budget, a protocol may use that name for something else.
-    if constexpr (internal::kNames_Lie<P> && !internal::kHasLieHook<P>) {
-      if (status.ok() && Budget().byzantine > 0) {
-        return absl::InvalidArgumentError(
-            "Lie must be static void Lie(const Context<P>&, const Replica&, NodeId to, "
-            "std::uint64_t bits, Message&)");
-      }
-    }
-    return status;
+    return stampede::ValidateCluster<P>(options_.cluster);
   }
   absl::StatusOr<Duration> LivenessBound(Duration latency) const override {
     return LivenessBoundOf<P>(options_.cluster, latency);

@@ -196,7 +196,7 @@ class Saboteur {
   // Without P::ReadsOnly: reads repeat, while writes usually have values of their own. If all
   // operations repeat, some must be writes.
   bool SeemsToRead(const OperationOf<P>& operation) const {
-    if constexpr (requires { P::ReadsOnly(operation); }) {
+    if constexpr (has::ReadsOnly<P>) {
       return P::ReadsOnly(operation);
     } else {
       const auto repeats = [this](const OperationOf<P>& which) {

@@ -24,7 +24,7 @@ namespace internal {
 struct NoAim {};
 template <class P>
 auto ChooseAim() {
-  if constexpr (requires { &P::Aim::Point; }) {
+  if constexpr (has::Aim<P>) {
     return std::type_identity<typename P::Aim>();
   } else {
     return std::type_identity<NoAim>();
@@ -114,9 +114,7 @@ class Workload : public AnyWorkload {
   // The Aim can build a scripted operation anew, from the answers of this run.
   static constexpr bool kRedraws = requires { &Aim::Redraw; };
   static constexpr bool kExamines = internal::kExamines<P>;
-  static constexpr bool kTellsReads = requires(const OperationOf<P>& operation) {
-    P::ReadsOnly(operation);
-  };
+  static constexpr bool kTellsReads = internal::has::ReadsOnly<P>;
 
   OperationOf<P> DrawWith([[maybe_unused]] std::uint64_t key, [[maybe_unused]] std::uint16_t client,
                           [[maybe_unused]] std::uint64_t index,
@@ -166,7 +164,7 @@ class Workload : public AnyWorkload {
         OperationOf<P> operation = DrawWith(i == 0 ? salt() : Mix(salt(), i), client, index, kind);
         if (P::ReadsOnly(operation) != P::ReadsOnly(given_up)) continue;
         // Else an answered enqueue would stand in for a dequeue that never gets an answer.
-        if constexpr (requires { aim_.AreAlike(operation, given_up); }) {
+        if constexpr (internal::aim_rows::has::AreAlike<Aim, P>) {
           if (!aim_.AreAlike(operation, given_up)) continue;
         }
         if constexpr (requires { Aim::KeepKey(given_up, operation); }) {

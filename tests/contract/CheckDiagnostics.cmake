@@ -1,5 +1,5 @@
-# Compiles SOURCE, which must fail with at most MAX_LINES lines of diagnostics that hold each text that the
-# source expects (`// expect: TEXT`); a source that expects nothing must compile.
+# Compiles SOURCE, which must fail with diagnostics whose first MAX_LINES lines hold an error, and each text that
+# the source expects (`// expect: TEXT`). A source that expects nothing must compile.
 #   cmake -DSOURCE=... -DCOMMAND="compiler;and;its;flags" -DMAX_LINES=15 -P CheckDiagnostics.cmake
 execute_process(COMMAND ${COMMAND} ${SOURCE}
                 RESULT_VARIABLE result OUTPUT_VARIABLE diagnostics ERROR_VARIABLE diagnostics)
@@ -13,16 +13,13 @@ endif()
 if(result EQUAL 0)
   message(FATAL_ERROR "it must not compile")
 endif()
-string(REGEX MATCHALL "\n" line_ends "${diagnostics}")
-list(LENGTH line_ends lines)
-message("${lines} lines")
-if(lines GREATER MAX_LINES)
-  message(FATAL_ERROR "${lines} lines of diagnostics, more than ${MAX_LINES}:\n${diagnostics}")
-endif()
+string(REPEAT "[^\n]*\n?" ${MAX_LINES} first_lines)
+string(REGEX MATCH "^${first_lines}" beginning "${diagnostics}")
+list(APPEND expected "error: ")
 foreach(line IN LISTS expected)
   string(REPLACE "// expect: " "" text "${line}")
-  string(FIND "${diagnostics}" "${text}" place)
+  string(FIND "${beginning}" "${text}" place)
   if(place EQUAL -1)
-    message(FATAL_ERROR "'${text}' is not in the diagnostics:\n${diagnostics}")
+    message(FATAL_ERROR "'${text}' is not in the first ${MAX_LINES} lines:\n${diagnostics}")
   endif()
 endforeach()

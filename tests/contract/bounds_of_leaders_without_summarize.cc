@@ -1,4 +1,4 @@
-// expect: BoundsOfLeaders needs Summarize
+// expect: Summarize must be this public member
 // expect: Broken
 #include "tests/contract/parts.h"
 

@@ -1,4 +1,4 @@
-// expect: Knob must be an enum with EnumNames
+// expect: enum class Knob, with EnumNames
 // expect: Broken
 #include "tests/contract/parts.h"
 

@@ -15,6 +15,6 @@ struct Broken : WithClient<Broken> {
   static int RequestOf(const User&) { return 0; }
 };
 
-const int kResult = Hunt<Broken>();
+const int kResult = Run<Broken>();
 
 }  // namespace stampede

@@ -1,4 +1,4 @@
-// expect: Message must be a std::variant
+// expect: using Message = std::variant<
 // expect: Broken
 #include "tests/contract/parts.h"
 

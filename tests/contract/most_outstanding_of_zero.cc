@@ -1,4 +1,4 @@
-// expect: kMostOutstanding must be a static constexpr number from 1 to 64
+// expect: kMostOutstanding must be from 1 to 64
 // expect: Broken
 #include "tests/contract/parts.h"
 

@@ -56,13 +56,6 @@ int Run() {
     return 1;
   }
 }
-template <class P>
-int Hunt() {
-  if constexpr (internal::MeetsContract<P>()) {
-    if constexpr (internal::MeetsHuntContract<P>()) return 0;
-  }
-  return 1;
-}
 
 }  // namespace stampede
 

@@ -6,6 +6,6 @@ namespace stampede {
 struct Smallest : Least<Smallest> {};
 struct Served : WithClient<Served> {};
 
-const int kResult = Run<Smallest>() + Hunt<Smallest>() + Hunt<Served>();
+const int kResult = Run<Smallest>() + Run<Served>();
 
 }  // namespace stampede

@@ -28,6 +28,14 @@ struct Helped : Least<Helped> {
   static void OnTimer(State&) {}
 };
 
-const int kResult = Run<Helped>() + Run<Handled>() + Hunt<Handled>();
+// A message may have the name of a function of the contract.
+struct Streamed : Least<Streamed> {
+  struct End {
+    STAMPEDE_NO_FIELDS(End)
+  };
+  using Message = std::variant<End>;
+};
+
+const int kResult = Run<Streamed>() + Run<Helped>() + Run<Handled>();
 
 }  // namespace stampede

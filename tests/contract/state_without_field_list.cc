@@ -9,6 +9,7 @@ struct Bare {
 };
 struct Broken : Least<Broken> {
   using Replica = Bare;
+  static void Step(const Context<Broken>&, Bare&, const Input<Broken>&, Effects<Broken>&) {}
 };
 
 const int kResult = Run<Broken>();

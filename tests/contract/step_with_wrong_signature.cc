@@ -1,4 +1,4 @@
-// expect: static void Step(const Context<P>&, Replica&
+// expect: static void Step(const Context<P>&, Node&
 // expect: Broken
 #include "tests/contract/parts.h"
 

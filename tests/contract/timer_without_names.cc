@@ -1,4 +1,4 @@
-// expect: Timer must be an enum with EnumNames
+// expect: enum class Timer, with EnumNames
 // expect: Broken
 #include "tests/contract/parts.h"
 

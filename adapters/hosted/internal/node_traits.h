@@ -1,4 +1,4 @@
-// Traits that detect the members of a hosted class and supply defaults for omitted ones.
+// The types of a protocol that follow from the members of a hosted class.
 #ifndef STAMPEDE_HOSTED_INTERNAL_NODE_TRAITS_H_
 #define STAMPEDE_HOSTED_INTERNAL_NODE_TRAITS_H_
 
@@ -19,104 +19,46 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/input.h"
 #include "stampede/core/internal/value_writer.h"
-#include "stampede/core/keyed_random.h"
 #include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/replica_summary.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/hosted/env.h"
+#include "stampede/hosted/internal/node_members.h"
 
 namespace stampede::hosted::internal {
 
-// --- Operations of clients ---
+namespace has = node_rows::has;
+namespace declared = node_rows::declared;
 
 template <class Node>
-struct OperationsOf {
-  using Operation = hosted::Operation;
-  using Result = std::uint64_t;
-
-  // No value is written twice, so each answer identifies the write that it saw.
-  static Operation Draw(std::uint64_t key, std::uint16_t client, std::uint64_t index) {
-    const std::uint64_t value = index * 1000 + client;
-    return stampede::Draw(key, value) % 2 == 0 ? Operation(value) : std::nullopt;
-  }
-};
-template <harness::ChoosesWorkload Node>
-struct OperationsOf<Node> {
-  using Operation = harness::Operation;
-  using Result = harness::Result;
-};
-template <class Node>
-requires requires {
-  typename Node::Operation;
-  requires !harness::ChoosesWorkload<Node>;
-}
-struct OperationsOf<Node> {
-  using Operation = typename Node::Operation;
-  using Result = typename Node::Result;
-  static Operation Draw(std::uint64_t key, std::uint16_t client, std::uint64_t index) {
-    return Node::DrawOperation(key, client, index);
-  }
-};
-
-template <class Node>
-concept TakesRequests = requires(Node& node, const Request& request,
-                                 const typename OperationsOf<Node>::Operation& operation) {
-  node.OnRequest(request, operation);
-};
-
-template <class Node>
-concept TakesStreams = requires(Node& node, Stream stream) {
-  node.OnStream(stream);
-};
-template <class Node>
-concept TakesDatagrams = requires(Node& node, const Datagram& datagram) {
-  node.OnDatagram(datagram);
-};
+concept TakesRequests = has::OnRequest<Node>;
 // The node of the simulated libc, which works on the Host itself.
 template <class Node>
 concept IsKernel = Node::kIsKernel;
 template <class Node>
-concept HasSockets = TakesStreams<Node> || TakesDatagrams<Node> || IsKernel<Node>;
-
-// --- An OnRequest that no client can call ---
-
-template <class Returned, class Class, class First, class... Rest>
-std::remove_cvref_t<First> FirstParameterOf(Returned (Class::*)(First, Rest...));
-template <class Returned, class Class, class First, class... Rest>
-std::remove_cvref_t<First> FirstParameterOf(Returned (Class::*)(First, Rest...) const);
-
-// An OnRequest for another type may be the handler of one of the node's own messages.
-template <class Node>
-concept MistakesRequests =
-    !TakesRequests<Node> && std::same_as<decltype(FirstParameterOf(&Node::OnRequest)), Request>;
+concept HasSockets = has::OnStream<Node> || has::OnDatagram<Node> || IsKernel<Node>;
 
 // --- Types that the protocol defines only if the node does ---
 
 template <class Node>
 struct KnobOf {};
 template <class Node>
-requires requires {
-  typename Node::Knob;
-}
+requires ::stampede::internal::has::Knob<Node>
 struct KnobOf<Node> {
   using Knob = typename Node::Knob;
 };
 template <class Node>
 struct DefectOf {};
 template <class Node>
-requires requires {
-  typename Node::Defect;
-}
+requires ::stampede::internal::has::Defect<Node>
 struct DefectOf<Node> {
   using Defect = typename Node::Defect;
 };
 template <class Node>
 struct MarkOf {};
 template <class Node>
-requires requires {
-  typename Node::Mark;
-}
+requires ::stampede::internal::has::Mark<Node>
 struct MarkOf<Node> {
   using Mark = typename Node::Mark;
 };
@@ -135,7 +77,7 @@ struct SummaryOf<Node> {};
 
 template <class Node>
 constexpr auto MessageNames() {
-  if constexpr (HasSockets<Node> && !requires { Node::kMessages; }) {
+  if constexpr (!has::kMessages<Node>) {
     return Names();
   } else {
     return Node::kMessages;
@@ -144,7 +86,7 @@ constexpr auto MessageNames() {
 
 template <class Node>
 constexpr auto TimerNames() {
-  if constexpr (requires { Node::kTimers; }) {
+  if constexpr (has::kTimers<Node>) {
     return Node::kTimers;
   } else {
     return Names("timer");
@@ -153,11 +95,36 @@ constexpr auto TimerNames() {
 
 template <class Node>
 constexpr auto ActionNames() {
-  if constexpr (requires(Node & node) { node.OnOperatorAction(Node::kActions.size()); }) {
+  if constexpr (has::kActions<Node> && has::OnOperatorAction<Node>) {
     return Node::kActions;
   } else {
     return Names();
   }
+}
+
+// A compile error for each member of the class that is mistyped, or missing although it is needed.
+template <class Node>
+constexpr bool CheckNode() {
+  using namespace node_rows;  // NOLINT(google-build-using-namespace)
+  using ::stampede::internal::RequireIf;
+  constexpr bool kHasOwnOperations = !harness::ChoosesWorkload<Node> && requires {
+    typename Node::Operation;
+  };
+  if constexpr (IsKernel<Node>) {
+    return true;
+  } else if constexpr (::stampede::internal::CheckMembers<Node, Node>(Table())) {
+    return RequireIf<!HasSockets<Node>, Node, Node, kMessagesRow>() &&
+                   RequireIf<!MessageNames<Node>().empty(), Node, Node, OnMessageRow>() &&
+                   RequireIf < harness::ChoosesWorkload<Node> ||
+               has::DrawOperation<Node>,
+           Node, Node, OnRequestRow > () && RequireIf < kHasOwnOperations && TakesRequests<Node>,
+           Node, Node,
+           DrawOperationRow > () &&
+               RequireIf<declared::kSameStates<Node>, Node, Node, StateDigestRow>() &&
+               RequireIf<has::kActions<Node>, Node, Node, OnOperatorActionRow>() &&
+               RequireIf<has::OnOperatorAction<Node>, Node, Node, kActionsRow>();
+  }
+  return false;
 }
 
 // A message type that holds bytes and is named Node::kMessages[kType].
@@ -183,7 +150,7 @@ struct Named {
   }
 
   std::string ToString() const {
-    if constexpr (requires { std::string(Node::ShowMessage(kTypeName, bytes.view())); }) {
+    if constexpr (has::ShowMessage<Node>) {
       try {
         const std::string text(Node::ShowMessage(kTypeName, bytes.view()));
         if (!text.empty()) return std::string(kTypeName) + "{" + text + "}";
@@ -249,11 +216,7 @@ concept IsClientOf = TakesRequests<Node> && std::same_as<C, typename Asking<Node
 
 // The members of a protocol whose nodes take requests.
 template <class P, class Node>
-struct ClientsOf {
-  static_assert(!harness::ChoosesWorkload<Node>,
-                "a node with a kWorkload needs void OnRequest(const hosted::Request&, const "
-                "harness::Operation&)");
-};
+struct ClientsOf {};
 template <class P, TakesRequests Node>
 requires harness::ChoosesWorkload<Node>
 struct ClientsOf<P, Node> : harness::WorkloadMembers<P, Node> {
@@ -318,9 +281,7 @@ concept IsHosted = requires {
   typename P::HostedNode;
 };
 template <class P>
-concept HasDefaultInvariants = IsHosted<P> && !requires {
-  typename P::Invariants;
-};
+concept HasDefaultInvariants = IsHosted<P> && !NamesInvariants<P>;
 
 // --- Observable state of a node ---
 
@@ -332,9 +293,7 @@ struct StateOf {
   using Type = NoState;
 };
 template <class Node>
-requires requires(Node& node) {
-  node.State();
-}
+requires has::State<Node>
 struct StateOf<Node> {
   using Type = std::remove_cvref_t<decltype(std::declval<Node&>().State())>;
 };

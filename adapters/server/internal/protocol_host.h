@@ -47,9 +47,8 @@ void FindServices(const T& value, std::map<std::string, ServiceHandle>& known) {
 
 template <class P>
 class ProtocolHost final : public AnyHost {
-  static_assert(
-      Forkable<P> && !requires(typename P::Replica & replica) { P::End(replica); },
-      "only a protocol of pure steps can be served, not one of live objects");
+  static_assert(Forkable<P> && !has::End<P>,
+                "only a protocol of pure steps can be served, not one of live objects");
 
  public:
   std::vector<SettingInfo> ListSettings() const override { return SettingsOf(ConfigOf<P>()); }
@@ -77,8 +76,7 @@ class ProtocolHost final : public AnyHost {
                     {},
                     NetworkOf<P>() == Network::kOrdered,
                     MostOutstanding<P>()};
-    if constexpr (requires { P::kEarlierPeerBehaviours; })
-      facts.earlier_peer_behaviours = P::kEarlierPeerBehaviours;
+    facts.earlier_peer_behaviours = ::stampede::internal::declared::kEarlierPeerBehaviours<P>;
     // The last has every field. The server refuses a program in which it differs from the newest.
     for (std::uint32_t next = 1; next <= kVersions.newest + 1; ++next) {
       const std::uint32_t version = next > kVersions.newest ? kEveryVersion : next;
@@ -258,7 +256,7 @@ class ProtocolHost final : public AnyHost {
   ClusterSettings Settings() const {
     ClusterSettings settings;
     settings.protocol = ProtocolName<P>();
-    if constexpr (requires { P::kBehaviour; }) settings.behaviour = P::kBehaviour;
+    settings.behaviour = ::stampede::internal::declared::kBehaviour<P>;
     settings.replicas = cluster_.replicas;
     settings.clients = cluster_.clients;
     settings.config = JsonOf(cluster_.config);

@@ -402,9 +402,8 @@ absl::StatusOr<std::vector<std::string>> DefectsOf(const ProtocolDriver& protoco
   if (known.empty()) {
     return absl::InvalidArgumentError(
         std::string(protocol.name()) + " has no planted defects, so there is nothing to hunt: " +
-        internal::Hint(
-            "a protocol declares them in an enum named Defect, see core/contract/setup.h",
-            "name them in {defects}"));
+        internal::Hint("a protocol declares them in an enum named Defect, see docs/contract.md",
+                       "name them in {defects}"));
   }
   if (options.defects.empty()) return chosen;
   harmless.clear();

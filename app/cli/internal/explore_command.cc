@@ -9,7 +9,6 @@
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/internal/slips.h"
 #include "stampede/core/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
@@ -153,10 +152,8 @@ int RunExplore(const ExploreCommandOptions& options) {
     evidence.caveats.push_back(MakeCaveat(internal::CaveatKind::kInterrupted));
     evidence.caveats.back().text = "The search was interrupted.";
   }
-  std::vector<internal::Caveat> standing = internal::CaveatsOf(*options.protocol, explore.disable);
-  std::erase_if(standing, [&](const internal::Caveat& caveat) {
-    return caveat.name == "slip" && internal::IsOfUnlistedMember(caveat.text);
-  });
+  const std::vector<internal::Caveat> standing =
+      internal::CaveatsOf(*options.protocol, explore.disable);
   evidence.caveats.insert(evidence.caveats.begin(), standing.begin(), standing.end());
   const internal::Verdict verdict = internal::Decide(std::move(evidence));
   const int code = verdict.code;

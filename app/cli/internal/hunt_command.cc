@@ -5,6 +5,7 @@
 
 #include "stampede/cli/internal/baseline/baseline.h"
 #include "stampede/cli/internal/commands.h"
+#include "stampede/cli/internal/hunt/members_text.h"
 #include "stampede/cli/internal/hunt/one_hunt.h"
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
@@ -98,13 +99,15 @@ int DryRun(const HuntArguments& options) {
   if (measured->totals.runs == 0) {
     return RefuseInput(absl::InvalidArgumentError("no run finished within 2 s"), "--dry-run");
   }
+  const std::vector<internal::ListedClass> members = options.chosen->protocol->members();
   if (options.human()) {
-    std::cout << ShowPlan(*measured, options.plan, options.core_hours);
+    std::cout << ShowMembers(members) << ShowPlan(*measured, options.plan, options.core_hours);
   } else {
     std::cout << JsonLine(Json{{"dry_run",
                                 {{"runs", measured->totals.runs},
                                  {"events", measured->totals.events},
-                                 {"core_seconds", measured->core_time.count()}}}})
+                                 {"core_seconds", measured->core_time.count()},
+                                 {"members", MembersAsJson(members)}}}})
               << "\n";
   }
   // It only measures, so its findings do not count.
@@ -219,7 +222,8 @@ void AddLongHunts(Subcommand& command, HuntArguments& options) {
                   "Do not count corpus entries that still fail. Random runs that fail always "
                   "count: to excuse old failures there, use --baseline");
   command.AddFlag("--dry-run", options.dry_run,
-                  "Hunt for two seconds and estimate what --core-hours would cover");
+                  "List the members of a C++ protocol and the defaults in force, then hunt for two "
+                  "seconds and estimate what --core-hours would cover");
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");
 }
 

@@ -15,7 +15,6 @@
 
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/slips.h"
 #include "stampede/core/observation.h"
 #include "stampede/explore/internal/nodes.h"
 #include "stampede/explore/internal/tables.h"
@@ -76,18 +75,11 @@ class Memories<P, InvariantSet<P, Is...>> {
     [[maybe_unused]] const auto inspect = [&]<class I>(const I*) {
       if (!checks.IsChecked(I::kInfo.name)) return;
       // One that has undecided() says so while it puts something off.
-      if constexpr (kActsAtEnd<I> && !requires(const I& invariant) { invariant.undecided(); }) {
+      if constexpr (invariant_rows::has::AtEnd<I, P> && !invariant_rows::has::undecided<I>) {
         findings.at_end.insert(prefix + std::string(I::kInfo.name));
       }
-      if constexpr (kHashesItself<I>) {
+      if constexpr (kHashesItself<I>)
         findings.hand_written.insert(prefix + std::string(I::kInfo.name));
-      } else if constexpr (HasFields<I>) {
-        SlipFinder finder;
-        finder.Search<I>();
-        for (std::string& slip : std::move(finder).slips()) {
-          if (IsOfUnlistedMember(slip)) findings.merged.insert(std::move(slip));
-        }
-      }
     };
     (inspect(static_cast<const Is*>(nullptr)), ...);
   }
@@ -155,21 +147,12 @@ class Memories<P, InvariantSet<P, Is...>> {
  private:
   static constexpr std::size_t kGhostState = sizeof...(Is);
   static constexpr std::index_sequence_for<Is...> kEach{};
-  static constexpr bool kObserves = requires { typename P::ObservableState; };
+  static constexpr bool kObserves = has::ObservableState<P>;
 
   template <class I>
-  static constexpr bool kFollowsGhost = requires {
-    requires I::kFollowsGhostState;
-  };
+  static constexpr bool kFollowsGhost = invariant_rows::declared::kFollowsGhostState<I>;
   template <class I>
-  static constexpr bool kHashesItself = requires(const I& invariant, Hasher& hasher) {
-    invariant.AddTo(hasher);
-  };
-  template <class I>
-  static constexpr bool kActsAtEnd = requires(I& invariant, const Observation<P>& seen,
-                                              const GhostState<P>& ghost) {
-    invariant.AtEnd(seen, ghost);
-  };
+  static constexpr bool kHashesItself = invariant_rows::has::AddTo<I>;
   template <class I>
   static constexpr bool kSaysMore = kHashesItself<I> || HasFields<I>;
 
@@ -196,7 +179,7 @@ class Memories<P, InvariantSet<P, Is...>> {
     if constexpr (!std::is_empty_v<I>) {
       const bool begins = step == Print();
       if (!is_checked_[kIndex] && !begins) return;
-      const bool asked = I::kScope >= scope;
+      const bool asked = invariant_rows::declared::kScope<I> >= scope;
       if (!asked && !(kFollowsGhost<I> && ghost_changed)) return;
       Print print{};
       if constexpr (kFollowsGhost<I>) print += Part(0, ghosts_.print(held[kGhostState]));

@@ -85,7 +85,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldVi
 
   using Happening = Outcome::Happening;
 
-  static constexpr bool kHasTwoSummaries = requires { requires P::kHasTwoSummaries; };
+  static constexpr bool kHasTwoSummaries = kAdapterOf<P>.has_two_summaries;
 
   const Nodes::Choices& choices() const { return nodes_.choices(); }
   const auto& groups() const { return nodes_.parts_.groups(); }
@@ -576,8 +576,8 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldVi
     Print print{};
     for (const NodeId id : ReplicaSet::First(slots_.replicas)) {
       if (rests_[id.index()].starts == 0) continue;
-      print += Part(id.index(),
-                    PrintOf(P::SummarizeOwn(Context<P>(cluster_, id), replicas_[id.index()])));
+      print += Part(id.index(), PrintOf(kAdapterOf<P>.summarize_own(Context<P>(cluster_, id),
+                                                                    replicas_[id.index()])));
     }
     return nodes_.by_own_summaries_.Find(print, [&](std::uint32_t) { return checks_; });
   }
@@ -639,7 +639,7 @@ class TypedNodes<P, Checks>::NodeStepper final : public Stepper, private WorldVi
 
   std::int32_t Score() const {
     std::int32_t score = 0;
-    if constexpr (requires { P::Score(replicas_); }) score = P::Score(replicas_);
+    if constexpr (has::Score<P>) score = P::Score(replicas_);
     for (const auto& group : groups()) score += group->Score(replicas_);
     return score;
   }

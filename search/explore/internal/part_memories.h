@@ -137,7 +137,7 @@ class TypedGroupMemories final : public GroupMemories<P> {
   Print print(std::uint32_t memory) const override { return wholes_.print(memory); }
 
   std::int32_t Score([[maybe_unused]] std::span<const Replica> replicas) override {
-    if constexpr (requires { Inner::Score(members_); }) {
+    if constexpr (has::Score<Inner>) {
       CopyMembers(replicas);
       return Inner::Score(members_);
     }

@@ -71,6 +71,7 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
   plan.keep_going = false;
   plan.repeat_every = 0;
   choices.sabotage = Sabotage::kNone;
+  if (auto status = protocol.CheckHuntable(); !status.ok()) return status;
   const auto unspoiled = protocol.Open(choices);
   if (!unspoiled.ok()) return unspoiled.status();
   std::vector<SabotageHunt> hunts;

@@ -216,7 +216,9 @@ class IdleFinder {
 
 IdleChoices FindIdleChoices(const RunChoices& choices, const SeededRuns& runs,
                             std::span<const FaultKind> named) {
-  return IdleFinder(choices, runs).Find(named);
+  IdleChoices idle = IdleFinder(choices, runs).Find(named);
+  idle.refusal.Update(runs.protocol().CheckHuntable());
+  return idle;
 }
 
 std::vector<SwarmShape> SampleShapes(const SeededRuns& runs) {

@@ -13,7 +13,8 @@ namespace stampede::internal {
 
 struct IdleChoices {
   std::vector<std::string> notes;  // one sentence each, with the option and the reason
-  absl::Status refusal;            // an error if faults were asked for, and none of them can occur
+  // An error if no operation can be drawn, or faults were asked for and none of them can occur.
+  absl::Status refusal;
 };
 
 // `named` are the faults that the user has listed. Where it is empty, they follow from `choices`.

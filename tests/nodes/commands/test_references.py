@@ -18,7 +18,7 @@ def written(tmp_path_factory):
     return folder
 
 
-@pytest.mark.parametrize("page", ["flags.md", "faults.md"])
+@pytest.mark.parametrize("page", ["flags.md", "faults.md", "contract.md"])
 def test_the_page_is_up_to_date(written, page):
     advice = "run tools/write_references.py build/release/cli/stampede"
     assert (ROOT / "docs" / page).read_text() == (written / page).read_text(), advice
