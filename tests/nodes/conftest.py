@@ -8,6 +8,7 @@ import subprocess
 import sys
 import textwrap
 import warnings
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -23,12 +24,23 @@ def count(usual, at_night):
     return at_night if os.environ.get("STAMPEDE_NIGHT") else usual
 
 
+def pytest_configure(config):
+    config.addinivalue_line("markers", "nightly(keep=0): CI runs only the first `keep` cases")
+
+
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items):
-    """A file's tests share fixtures, and so a worker. The slowest file has no fixtures."""
+def pytest_collection_modifyitems(config, items):
+    seen, kept, left = Counter(), [], []
     for item in items:
+        # A file's tests share fixtures, and so a worker. The slowest file has no fixtures.
         if item.path.name != "test_real_systems.py":
             item.add_marker(pytest.mark.xdist_group(item.path.stem))
+        seen[item.function] += 1
+        mark = count(item.get_closest_marker("nightly"), None)
+        is_left = mark is not None and seen[item.function] > mark.kwargs.get("keep", 0)
+        (left if is_left else kept).append(item)
+    config.hook.pytest_deselected(items=left)
+    items[:] = kept
 
 
 def from_conda_forge(program, package):

@@ -76,6 +76,7 @@ def output_of(folder, script, **keys):
 
 @pytest.mark.parametrize("seeds", [count(4, 200)])
 @pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.nightly(keep=1)
 def test_a_seed_repeats_with_any_number_of_jobs_and_for_any_user(folder, language, seeds):
     """The first hunt makes each run twice, in two processes. A fingerprint covers all calls."""
     option = cluster(folder, LANGUAGES[language], {"count": 2}, timeout="40ms")

@@ -327,6 +327,7 @@ def test_a_pair_stays_open_if_its_first_action_keeps_failing_or_its_node_is_lost
         ("true", "false", "r1", 1),
     ],
 )
+@pytest.mark.nightly(keep=1)
 def test_a_pair_stays_open_on_a_paused_node_and_while_it_runs(
     tmp_path, first, second, paused, wanted
 ):

@@ -3,6 +3,8 @@
 import json
 import subprocess
 
+import pytest
+
 from conftest import new_project, python, stampede
 
 
@@ -55,6 +57,7 @@ def test_the_finding_of_a_new_project_is_a_write_a_crash_and_a_read(tmp_path):
     assert stampede("run", "--cluster=cluster.json", file, cwd=project)[0] == 0
 
 
+@pytest.mark.nightly
 def test_a_hang_is_not_shrunk_to_a_step_that_is_only_slow(tmp_path):
     (tmp_path / "node.py").write_text(
         "import stampede\n"

@@ -52,6 +52,7 @@ def flat(said):
         ("semaphores", [], "waits in `Semaphores`, at races.c:"),
     ],
 )
+@pytest.mark.nightly(keep=3)
 def test_a_hunt_finds_a_race_and_shrinks_it_to_named_stalls(tmp_path, how, flags, place):
     option = ids(tmp_path, how, *flags)
     code, said = hunt(option, "--out", tmp_path / "out", "--whole", runs=200)
@@ -66,6 +67,7 @@ def test_a_hunt_finds_a_race_and_shrinks_it_to_named_stalls(tmp_path, how, flags
 @pytest.mark.parametrize(
     "how", ["locked", "robust", "atomic", "one-instruction-pinned", "spins", "spins-on-pause"]
 )
+@pytest.mark.nightly(keep=2)
 def test_a_right_server_passes_and_repeats(tmp_path, how):
     options = ["--fault-rate=stall=1", "--check-determinism"]
     code, said = hunt(ids(tmp_path, how), *options, runs=count(15, 500))
@@ -294,6 +296,7 @@ def test_a_spin_lets_go_of_its_lock_and_is_seen_to_count(tmp_path, spins, releas
         "for (unsigned n = 0; !*(n % 7 ? (int*)&kept : &flag); ++n)",
     ],
 )
+@pytest.mark.nightly(keep=1)
 def test_a_spin_without_a_proof_gives_way_and_the_summary_says_so(tmp_path, loop):
     body = f'pthread_t other; pthread_create(&other, 0, Set, 0); {loop}; puts("goes on");'
     option = compiled(tmp_path, body, LOOPS)
@@ -373,6 +376,7 @@ def test_thread_sanitizer_needs_no_stall_and_no_option(tmp_path):
         ("thread", "pthread_t t; pthread_create(&t, 0, Add, 0); usleep(9); Add(0);", "data race"),
     ],
 )
+@pytest.mark.nightly(keep=2)
 def test_a_report_is_a_finding_wherever_it_goes(tmp_path, compiler, sanitizer, bug, text):
     source = "".join(f"#include <{name}.h>\n" for name in ("pthread", "stdlib", "unistd"))
     source += f"int n; void* Add(void* p) {{ ++n; return p; }} int main() {{ {bug} pause(); }}"

@@ -80,6 +80,7 @@ def printed(folder, option, *steps, replicas=1):
 
 
 @pytest.mark.parametrize("case", CASES)
+@pytest.mark.nightly(keep=4)
 def test_a_hunt_catches_the_broken_server_and_not_its_twin(tmp_path, case):
     kinds, *functions = CASES[case]
     faults = {"rots": 1, "off": ["read-errors"]} if case == "damage" else {}
@@ -128,6 +129,7 @@ def replicated(folder, function, how):
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 @pytest.mark.parametrize(("size", "quick_runs"), [("", 3), ("_small_messages", 1)])
+@pytest.mark.nightly(keep=1)
 def test_a_hunt_catches_a_sender_that_a_stopped_peer_blocks(tmp_path, seed, size, quick_runs):
     option = replicated(tmp_path, "replicates" + size, "broken")
 
@@ -177,6 +179,7 @@ def test_a_fault_lasts_only_where_a_node_may_be_lost(tmp_path, kind):
     assert times({"faults": {"off": [kind.removeprefix("lasting-")]}}, **lost) == 0
 
 
+@pytest.mark.nightly
 def test_a_cluster_loses_a_minority_unless_its_file_says_otherwise(tmp_path):
     def file_with(**keys):
         client = {"command": ["bash", "-c", CLIENT_OF_NODE_0]}
@@ -247,6 +250,7 @@ def test_a_watchdog_may_exit_while_the_disk_hangs(tmp_path, end, hangs, code):
     assert got == code and ("keeps running" in said) == code, said
 
 
+@pytest.mark.nightly
 def test_a_kill_between_two_writes_of_a_request_shrinks(tmp_path):
     (tmp_path / "client.sh").write_text(ID_CLIENT)
     role = {"ready": {"port": 7000}, "faults": ["kill"]}

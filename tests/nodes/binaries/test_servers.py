@@ -49,6 +49,7 @@ def scenario_of(name, seed):
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 3)))
 @pytest.mark.parametrize("name", list(SERVERS)[: count(2, len(SERVERS))])
+@pytest.mark.nightly(keep=1)
 def test_a_server_serves_through_a_restart_and_repeats(name, seed, tmp_path):
     shutil.copytree(HERE / "servers", tmp_path, dirs_exist_ok=True)
     cluster = tmp_path / f"{name}.json"

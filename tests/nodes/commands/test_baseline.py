@@ -218,6 +218,7 @@ def test_without_a_kind_only_the_same_summary_excuses_a_failure(tmp_path, verdic
         ("A:20-100@0 B:0-20@1x1", "A:20-100@0 B:0-4@1x2", {"runs": 100}),
     ],
 )
+@pytest.mark.nightly(keep=1)
 def test_a_killed_hunt_is_undecided_until_it_is_resumed(tmp_path, rules, old, runs):
     expected = verdict(rules, old, "-o", tmp_path, **runs)
     progress = tmp_path / "progress.jsonl"

@@ -154,6 +154,7 @@ def test_bench_finds_the_defect(python_project):
 
 
 @pytest.mark.parametrize("language", ["python", "go", "binary"])
+@pytest.mark.nightly(keep=1)
 def test_the_first_clean_hunt_of_a_template_has_no_caveat(tmp_path, language):
     project = new_project(tmp_path, language)
     node = {"python": f"--node={NODE}", "go": "--node=go run .", "binary": "--cluster=cluster.json"}

@@ -173,6 +173,7 @@ def test_a_long_finding_has_its_faults_and_the_size_of_its_scenario():
     assert "Its scenario has" in said and re.search(r"! +r\d +crashes", said), said
 
 
+@pytest.mark.nightly
 def test_a_stuck_run_of_gossip_has_few_actions_and_lines():
     node = shlex.join([sys.executable, str(ROOT / "tools/bench/findings/subjects/gossip.py")])
     words = ("--defect", "ack-covers-log", "--seed", 1, "--runs", 50, "--jobs", 1)

@@ -144,6 +144,7 @@ SHORT_HUNT = ["--runs=6", "--seed=1", "--jobs=1", "--keep-going", "--repeat-ever
 
 @pytest.mark.parametrize("has_bug", [False, True])
 @pytest.mark.parametrize("adapter", ["c++", "python", "go", "maelstrom", "binaries"])
+@pytest.mark.nightly(keep=4)
 def test_all_commands_agree(request, tmp_path, adapter, has_bug):
     common, own, due = subject(request, tmp_path, adapter, has_bug)
     code, caveats = common_verdict(tmp_path, ["hunt", *own, *SHORT_HUNT, "--no-shrink"], common)
@@ -152,6 +153,7 @@ def test_all_commands_agree(request, tmp_path, adapter, has_bug):
 
 @pytest.mark.parametrize("allows", [False, True])
 @pytest.mark.parametrize("faults", ["none", "restart"])
+@pytest.mark.nightly(keep=2)
 def test_all_commands_agree_on_the_corpus(tmp_path, faults, allows):
     (tmp_path / "node.py").write_text(CANNOT_RESTART)
     common = [f"--node={sys.executable} -B node.py"]
@@ -239,6 +241,7 @@ def test_nodes_that_all_stay_recovering_are_no_pass_whatever_else_is_disabled(re
 
 @pytest.mark.parametrize("ready", [{"line": "up"}, {"command": "pgrep -f 'sleep [9]999'"}])
 @pytest.mark.parametrize("pause", [1, 8888])
+@pytest.mark.nightly(keep=1)
 def test_a_server_must_become_ready_after_a_restart(tmp_path, ready, pause):
     script = f"test -e seen && sleep {pause}; touch seen; sync; echo up; exec sleep $((9998 + 1))"
     for key, code in {None: 4, "guarantees": 1, "waives": 0}.items():
@@ -297,6 +300,7 @@ def test_a_missing_call_excuses_only_a_server_that_does_not_fall_back(tmp_path, 
 
 @pytest.mark.parametrize(("status", "code"), [(1, 4), (0, 1)])
 @pytest.mark.parametrize("where", ["init", "setup"])
+@pytest.mark.nightly(keep=1)
 def test_a_missing_call_excuses_a_command_of_the_start(tmp_path, where, status, code):
     compiled(tmp_path, f"syscall(SYS_io_setup, 0, 0); exit({status});", "#include <syscall.h>\n")
     line = "/project/node && false"

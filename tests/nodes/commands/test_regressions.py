@@ -466,6 +466,7 @@ OWN_INVARIANTS = {
         ("raft", "reads-without-quorum"),
     ],
 )
+@pytest.mark.nightly(keep=4)
 def test_findings_of_planted_defects(tmp_path, protocol, defect, only_generic):
     options = [
         "--defect",
@@ -491,6 +492,7 @@ def test_a_schedule_stays_short_and_within_a_bound_on_clock_jumps():
     assert not any("fire" in step for step in narrow["steps"])
 
 
+@pytest.mark.nightly
 def test_the_finding_of_a_new_binary_project(tmp_path):
     project = new_project(tmp_path, "binary")
     cluster = project / "cluster.json"

@@ -81,6 +81,7 @@ def test_rerun_uses_the_limits_of_the_hunt(greedy, flag):
 
 
 @pytest.mark.parametrize("flag", LIMITS)
+@pytest.mark.nightly(keep=1)
 def test_an_unknown_limit_clears_nothing(greedy, tmp_path, flag):
     low = LIMITS[flag][0]
     assert greedy(*HUNT, "--runs=1", flag, low, bug=flag)[0] == 1

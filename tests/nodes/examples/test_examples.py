@@ -73,5 +73,6 @@ def test_hunts_find_the_misuse(etcd, misuse, options, violation):
     expect_finding(f"etcd-raft/{misuse}", violates(violation), *words, runs=10_000)
 
 
+@pytest.mark.nightly
 def test_the_bugs_of_pysyncobj_need_no_stampede():
     subprocess.run([sys.executable, PYSYNCOBJ / "without_stampede.py"], check=True)

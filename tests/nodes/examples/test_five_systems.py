@@ -30,6 +30,7 @@ def test_the_correct_system_passes(name, runs):
 
 
 @pytest.mark.parametrize(("name", "defect", "violation"), DEFECTS)
+@pytest.mark.nightly(keep=3)
 def test_a_default_hunt_finds_the_defect(name, defect, violation):
     code, said = hunt(system(name), "--defect", defect, "--no-shrink", runs=1_000)
     assert code == 1 and f"VIOLATION {violation}\n" in said, said

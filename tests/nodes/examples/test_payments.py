@@ -23,12 +23,14 @@ def test_the_tutorial_shows_the_files(file):
 
 
 @pytest.mark.parametrize("bug", BUGS)
+@pytest.mark.nightly(keep=1)
 def test_a_saved_test_fails_with_its_bug(tmp_path, bug):
     code, said = stampede("run", with_bug(tmp_path, bug), EXAMPLE / f"scenarios/{bug}.json")
     assert code == 1 and BUGS[bug] in said, said
 
 
 @pytest.mark.parametrize("bug", BUGS)
+@pytest.mark.nightly
 def test_a_saved_test_passes_without_it(bug):
     code, said = stampede("run", "--cluster=cluster.json", f"scenarios/{bug}.json", cwd=EXAMPLE)
     assert code == 0, said
@@ -43,6 +45,7 @@ def test_the_correct_application_is_clean(runs):
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
 @pytest.mark.parametrize("bug", BUGS)
+@pytest.mark.nightly
 def test_a_hunt_finds_the_bug(tmp_path, bug, seed):
     option = with_bug(tmp_path, bug)
     name = f"payments/{bug}"

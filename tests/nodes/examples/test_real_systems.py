@@ -101,11 +101,13 @@ def test_etcd_is_clean_with_linearizable_reads(runs):
 
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
+@pytest.mark.nightly
 def test_a_hunt_finds_a_stale_serializable_read(seed):
     find("etcd/serializable.json", violates("linearizability"), runs=1000, seed=seed)
 
 
 @pytest.mark.parametrize("seed", range(1, 1 + count(1, 5)))
+@pytest.mark.nightly
 def test_a_hunt_finds_that_nats_loses_messages(seed):
     """A stream that is made twice can stop for good, which would end the hunt first."""
     loses = violates("eventual-consistency", "convergence")
