@@ -39,6 +39,11 @@ concept SelfDescribed = std::equality_comparable<T> && requires(const T& value, 
 };
 
 template <class T>
+concept IsLog = requires(const T* log) {
+  static_cast<const SharedLog<typename T::value_type>*>(log);
+};
+
+template <class T>
 concept PointerLike = std::is_pointer_v<T> || std::is_null_pointer_v<T> ||
     std::is_member_pointer_v<T> || requires(const T& value) {
   typename T::element_type;
@@ -83,9 +88,19 @@ struct FindInList<List<Ts...>, Owners...> {
 template <class T, class Owner = void, class... Outer>
 constexpr auto FindBadFieldIn() {
   const auto bad = []<FieldFault kWhy>() { return BadField<Owner, T, kWhy>(); };
-  if constexpr (SelfDescribed<T> || std::is_integral_v<T> || Real<T> || kIsNumber<T> ||
-                TimeLike<T> || std::same_as<T, NodeId> || std::same_as<T, ReplicaSet> ||
-                std::same_as<T, std::string> || std::same_as<T, std::monostate>) {
+  if constexpr (SelfDescribed<T> && HasFields<T>) {
+    if constexpr (std::is_aggregate_v<T> && HasUnlistedMember<T>()) {
+      return bad.template operator()<FieldFault::kUnlisted>();
+    } else {
+      return GoodField();
+    }
+  } else if constexpr (IsLog<T>) {
+    // An entry needs only a fingerprint, so no other fault counts.
+    using Found = decltype(FindBadField<typename T::value_type, Owner, Outer...>());
+    return std::conditional_t<Found::kFault == FieldFault::kUnlisted, Found, GoodField>();
+  } else if constexpr (SelfDescribed<T> || std::is_integral_v<T> || Real<T> || kIsNumber<T> ||
+                       TimeLike<T> || std::same_as<T, NodeId> || std::same_as<T, ReplicaSet> ||
+                       std::same_as<T, std::string> || std::same_as<T, std::monostate>) {
     return GoodField();
   } else if constexpr (std::is_enum_v<T>) {
     if constexpr (NamedEnum<T>) {

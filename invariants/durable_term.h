@@ -149,8 +149,9 @@ class DurableTerm {
   // Never more than the term at the end of the step. Null if it is not known.
   std::optional<Term> TermWhenSent(const Observation<P>& seen, const Item& item) const {
     const Term now = TermOf(seen);
-    if (const auto term_when_sent = internal::kAdapterOf<P>.term_when_sent) {
-      const std::optional<Term> told = term_when_sent(seen.replica(), item.index);
+    if constexpr (static_cast<bool>(internal::kAdapterOf<P>.term_when_sent)) {
+      const std::optional<Term> told =
+          internal::kAdapterOf<P>.term_when_sent(seen.replica(), item.index);
       if (!told.has_value()) return std::nullopt;
       return std::min(now, TermOf(ReplicaSummary{.epoch = told->first, .term = told->second}));
     } else {

@@ -28,6 +28,14 @@ template <class T>
 concept VerdictOfFunction =
     std::same_as<T, bool> || std::same_as<T, std::string> || std::same_as<T, std::string_view>;
 
+template <Literal kName>
+constexpr InvariantInfo InfoOf(std::string_view claim) {
+  // In --disable, a name with a space means an assertion.
+  static_assert(!kName.view().empty() && kName.view().find(' ') == std::string_view::npos,
+                "the name of an invariant is one word, such as one-holder");
+  return {kName.view(), claim};
+}
+
 template <auto kFunction, class P>
 std::optional<Violation> Evaluate(const InvariantInfo& info, const Observation<P>& seen,
                                   const GhostState<P>& ghost) {
@@ -38,14 +46,14 @@ std::optional<Violation> Evaluate(const InvariantInfo& info, const Observation<P
       return kFunction(seen, ghost);
     }
   };
-  using Result = decltype(call());
-  static_assert(VerdictOfFunction<Result>,
+  using Returned = decltype(call());
+  static_assert(VerdictOfFunction<Returned>,
                 "the function of an Always or Eventually must be: static bool or std::string "
                 "Name(const Observation<P>& [, const GhostState<P>&])");
-  if constexpr (std::same_as<Result, bool>) {
+  if constexpr (std::same_as<Returned, bool>) {
     if (!call()) return Violated(info, seen, std::string(info.name) + " does not hold", {});
-  } else if constexpr (VerdictOfFunction<Result>) {
-    if (const Result text = call(); !text.empty())
+  } else if constexpr (VerdictOfFunction<Returned>) {
+    if (const Returned text = call(); !text.empty())
       return Violated(info, seen, std::string(text), {});
   }
   return std::nullopt;
@@ -56,7 +64,7 @@ std::optional<Violation> Evaluate(const InvariantInfo& info, const Observation<P
 // The function must hold after every step, of a replica or a client.
 template <internal::Literal kName, auto kFunction>
 struct Always {
-  static constexpr InvariantInfo kInfo = {kName.view(), "it holds after every step"};
+  static constexpr InvariantInfo kInfo = internal::InfoOf<kName>("it holds after every step");
 
   template <class P>
   std::optional<Violation> After(const Observation<P>& seen, const GhostState<P>& ghost) const {
@@ -72,7 +80,8 @@ struct Always {
 template <internal::Literal kName, auto kFunction, std::uint16_t kTimeouts>
 struct Eventually {
   static_assert(kTimeouts > 0, "an Eventually needs at least one timeout");
-  static constexpr InvariantInfo kInfo = {kName.view(), "it comes true in time after healing"};
+  static constexpr InvariantInfo kInfo =
+      internal::InfoOf<kName>("it comes true in time after healing");
   static constexpr bool kIsCondition = true;
 
   template <class P>

@@ -21,9 +21,9 @@ using ::testing::HasSubstr;
 
 // r0 announces a value until each replica has it.
 struct Announce {
-  enum class Defect : std::uint8_t { kNone, kAnnouncesOnce, kSkipsTheLast, kWrongValue };
+  enum class Defect : std::uint8_t { kNone, kAnnouncesOnce, kSkipsTheLast, kWrongValue, kForgets };
   friend constexpr auto EnumNames(Defect) {
-    return Names("none", "announces-once", "skips-the-last", "wrong-value");
+    return Names("none", "announces-once", "skips-the-last", "wrong-value", "forgets");
   }
   enum class Timer : std::uint8_t { kAgain };
   friend constexpr auto EnumNames(Timer) { return Names("again"); }
@@ -39,8 +39,12 @@ struct Announce {
   static void OnStart(const Now& now, Replica&, const Boot<Announce>&, Out& out) {
     if (now.self.index() == 0) out.SetTimer(Timer::kAgain, Milliseconds(1));
   }
-  static void OnTimer(const Now& now, Replica&, Timer, Out& out) {
+  static void OnTimer(const Now& now, Replica& self, Timer, Out& out) {
     const Defect defect = now.config.defect;
+    if (defect == Defect::kForgets && now.now > LocalTime() + Milliseconds(600)) {
+      self.value = 0;
+      return;
+    }
     for (const NodeId to :
          ReplicaSet::First(now.replicas - (defect == Defect::kSkipsTheLast ? 1u : 0u)))
       out.Send(to, Replica{defect == Defect::kWrongValue ? 8 : 7});
@@ -88,8 +92,8 @@ struct WithPart : Composed<Embeds, Embeds::Inner> {};
 
 template <class P>
 Violation FoundWith(const std::string& defect) {
-  const auto report = Hunt<P>({.runs = 200, .choices = {.defect = defect}});
-  if (!report.ok() || report->findings.empty()) return {.summary = ShowHunt(report)};
+  const auto report = Hunt<P>({.runs = 200, .choices = {.defect = defect}, .shrink_for = {}});
+  if (!report.ok() || report->findings.empty()) return {"", ShowHunt(report), {}, 0, {}, {}};
   return report->findings[0].outcome.violation.value();
 }
 
@@ -109,6 +113,14 @@ TEST(InvariantFunctions, EventuallySaysWhatIsStillWaiting) {
     EXPECT_THAT(found.details, Contains(HasSubstr("lacks the value")));
     EXPECT_EQ(FoundWith<WithPart>(std::string("news.") + defect).invariant, "news.all-know");
   }
+}
+
+TEST(InvariantFunctions, EventuallyMustStayTrue) {
+  HuntOptions options{
+      .runs = 50, .choices = {.defect = "forgets"}, .keep_going = true, .shrink_for = {}};
+  options.choices.fault_events = 20;  // most runs heal long before r0 forgets
+  options.choices.profile.faults.DrawOnly({});
+  EXPECT_THAT(ShowHunt(Hunt<Announce>(options)), HasSubstr("does not stay true"));
 }
 
 TEST(Contract, ListsTheMembersThatWereFound) {

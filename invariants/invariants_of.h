@@ -84,9 +84,23 @@ struct Completed<P, InvariantSet<P, Own...>> {
       typename SetOfList<P, typename WithMissing<WithAdapter, InvariantsOfReports<P>>::Type>::Type;
 };
 
+// Whether a set has all of the user's invariants that another lists.
+template <class I, class... Is>
+concept IsAmong = (std::is_same_v<I, Is> || ...);
+template <class Set, class Other>
+inline constexpr bool kCovers = true;
+template <template <class...> class Set, class... Is, template <class...> class Other, class P,
+          class... Others>
+inline constexpr bool kCovers<Set<Is...>, Other<P, Others...>> = ((IsShipped<Others> ||
+                                                                   IsAmong<Others, Is...>)&&...);
+
 // All checks of P. Naming its own invariants removes none of the others.
 template <class P>
-struct ChecksOf : Completed<P, typename InvariantsOf<P>::Type> {};
+struct ChecksOf : Completed<P, typename InvariantsOf<P>::Type> {
+  static_assert(
+      !requires { requires !kCovers<typename InvariantsOf<P>::Type, typename P::Invariants>; },
+      "InvariantsOf<P> replaces P::Invariants, so list all invariants in one of the two");
+};
 
 }  // namespace internal
 }  // namespace stampede

@@ -34,8 +34,9 @@ All must be public. [Your own protocol](your-own-protocol.md) shows the first on
 
 - A member with one of these names and another signature is a compile error, which shows the right
   signature. If yours has another purpose, rename it. A nested type may have the name of a function.
-- A misspelt name cannot be detected. `hunt --dry-run` lists the members that were found, and the
-  defaults in force.
+- C++ cannot list members or overloads. So a misspelt name is not detected, and a mistyped overload
+  beside a right one only if it is a public handler whose parameters are nearly right.
+  `hunt --dry-run` lists the members that were found, and the defaults in force.
 - A protocol must not be `final`. In another `final` class, a private member goes unnoticed.
 - Square brackets mark an optional parameter.
 """

@@ -164,6 +164,10 @@ struct WithWorkload : WorkloadMembers<P, P> {
   static void Step(const Context<P>& context, Client& self, const Input<P>& input,
                    Effects<P>& out) {
     DemandHandlers(static_cast<typename P::Message*>(nullptr));
+    static_assert(
+        TakesTimers(typename ::stampede::internal::AlternativesOf<typename P::Timer>::Type()),
+        "no OnTimer handler: a Timer needs static void OnTimer(const StepContext<P>&, "
+        "Replica&, Timer, Effects<P>&)");
     StepWorkloadClient(Carrier{context.self.index()}, context, self, input, out);
   }
 
@@ -192,7 +196,13 @@ struct WithWorkload : WorkloadMembers<P, P> {
     }
   };
 
-  // To the contract's own check, a client with a Step takes every message.
+  // To the contract's own check, a client with a Step takes every message and timer.
+  template <class... Timers>
+  static constexpr bool TakesTimers(::stampede::internal::TypeList<Timers...>) {
+    return (((requires { Timers::kAskAgain; } &&
+              ::stampede::internal::TimerKinds<Timers>::kNames.size() == 1) ||
+             ::stampede::internal::kTakesTimer<P, typename P::Replica, Timers>)&&...);
+  }
   template <class... Messages>
   static void DemandHandlers(const std::variant<Messages...>*) {
     static_assert(

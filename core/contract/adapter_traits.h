@@ -40,8 +40,8 @@ class Hook<Result(Params...)> {
  public:
   Hook() = default;
   template <std::convertible_to<Signature*> Function>
-  constexpr Hook(Function function)
-      : function_(function), is_set_(true) {}  // NOLINT(google-explicit-constructor)
+  // NOLINTNEXTLINE(google-explicit-constructor)
+  constexpr Hook(Function function) : function_(function), is_set_(true) {}
   constexpr explicit operator bool() const { return is_set_; }
   Result operator()(Params... params) const { return function_(params...); }
 

@@ -106,6 +106,10 @@ constexpr bool KeepsRules() {
       kHasParts<P> || !(has::Defect<P> || has::Defects<P>) ||
           requires { requires NamedEnum<DefectEnumOf<ConfigOf<P>>>; },
       "a protocol with planted defects needs a field `defect` of Config, an enum with EnumNames");
+  static_assert(kHearsOfBreaks<typename P::Message> ||
+                    kTakesMessage<P, typename P::Replica, MissingType> ||
+                    !kTakesMessage<P, typename P::Replica, ConnectionBroke>,
+                "the handler of ConnectionBroke is never called: add that type to Message");
   return kAllHaveFields<typename P::Message>;
 }
 

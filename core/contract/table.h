@@ -72,8 +72,11 @@ constexpr bool Returns() {
     using Actual = ResultOfCall<Call, Args...>;
     constexpr bool kDangles =
         std::is_same_v<Result, std::string_view> && std::is_same_v<Actual, std::string>;
+    // It returns the new value of what it should change, and nobody would look at that.
+    constexpr bool kIsDiscarded =
+        std::is_void_v<Result> && (std::is_same_v<Actual, std::remove_reference_t<Args>> || ...);
     return (std::is_void_v<Result> || std::is_convertible_v<Actual, Result>)&&!kDangles &&
-           !(TakesCopyOf<Call, Args, Args...> || ...);
+           !kIsDiscarded && !(TakesCopyOf<Call, Args, Args...> || ...);
   } else {
     return false;
   }

@@ -70,13 +70,17 @@ constexpr std::size_t RepeatedFields() {
   return count;
 }
 
+template <class T>
+inline constexpr std::size_t kElements = 1;
+template <class T, std::size_t kSize>
+inline constexpr std::size_t kElements<T[kSize]> = kSize* kElements<T>;
+
 // The count is exact for an aggregate. Private members show only by the size of their class.
 template <class T, class... Named>
 constexpr bool HasMoreThan(TypeList<Named...>) {
   constexpr std::size_t kMostBytes =
       (((sizeof(Named) + alignof(T) - 1) / alignof(T) * alignof(T)) + ... + 0);
-  constexpr std::size_t kNamed =
-      ((sizeof(Named) / sizeof(std::remove_all_extents_t<Named>)) + ... + 0);
+  constexpr std::size_t kNamed = (kElements<Named> + ... + 0);
   // A large C array would exceed the compiler's limits. A member with the type of a base class
   // would be counted as its members.
   if constexpr (std::is_aggregate_v<T> && kNamed <= 200 &&

@@ -22,6 +22,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -77,11 +78,24 @@ constexpr bool CanBePartOf() {
   }
 }
 
+// A base of Composed, which must not have this name unless Own does.
+template <class Own, class... Parts>
+struct WithDrawsOf : Own {
+  template <class P, class... Kind>
+  requires kDrawsOperations<Own, Kind...>
+  static auto DrawOperation(const stampede::Cluster<P>& cluster, std::uint64_t key,
+                            std::uint16_t client, std::uint64_t index, Kind... kind) {
+    return Own::DrawOperation(ComposedPromises<P, Own, Parts...>::AsOwn(cluster), key, client,
+                              index, kind...);
+  }
+};
+
 }  // namespace internal
 
 // The functions are templates, so that the protocol can be a struct that derives from this one.
 template <class Own, class... Parts>
-struct Composed : Own {
+struct Composed : std::conditional_t<internal::has::DrawOperation<Own>,
+                                     internal::WithDrawsOf<Own, Parts...>, Own> {
  private:
   static_assert(sizeof...(Parts) > 0, "name the parts: Composed<Own, Own::Raft>");
   static_assert(internal::MeetsContract<Own>() && (internal::CanBePartOf<Parts, Own>() && ...));
@@ -231,13 +245,6 @@ struct Composed : Own {
   }
 
   // These pass the cluster on.
-  template <class P, class... Rest>
-  static auto DrawOperation(const stampede::Cluster<P>& cluster, std::uint64_t key,
-                            std::uint16_t client, std::uint64_t index, Rest... kind) requires
-      requires(const stampede::Cluster<Own>& own) {
-    Own::DrawOperation(own, key, client, index, kind...);
-  }
-  { return Own::DrawOperation(Promises<P>::AsOwn(cluster), key, client, index, kind...); }
   template <class P>
   static absl::Status ValidateOperation(const stampede::Cluster<P>& cluster,
                                         const OperationOf<Own>& operation) {

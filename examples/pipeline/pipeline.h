@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/disk.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/replay/driver/new_protocol_driver.h"
 
@@ -45,7 +46,7 @@ struct Pipeline : stampede::harness::WithWorkload<Pipeline> {
 
   // Only the source writes to its disk. The other stages refill after a restart.
   struct Durable {
-    std::vector<std::int64_t> log;
+    stampede::DiskLog<std::int64_t> log;
     STAMPEDE_FIELDS(Durable, log)
   };
   struct Replica {

@@ -27,7 +27,8 @@ void Stream(const Pipeline::Replica& self, std::uint64_t offset, Pipeline::Effec
 
 void Pipeline::OnStart(const Context& context, Replica& self, const stampede::Boot<Pipeline>& boot,
                        Effects& out) {
-  self.log = boot.disk.log;
+  for (std::uint64_t at = 1; at <= boot.disk.log.size(); ++at)
+    self.log.push_back(boot.disk.log.At(at));
   if (context.self != kSource) OnTimer(context, self, Timer::kSubscribe, out);
 }
 
@@ -53,7 +54,7 @@ void Pipeline::OnMessage(const Context& context, Replica& self, NodeId client,
     self.log.push_back(request.operation.element.value_or(0));
     const bool is_early = context.config.defect == Defect::kStreamsBeforeSync;
     if (is_early) Stream(self, self.log.size() - 1, out);
-    out.Write({self.log});
+    out.Append(&Durable::log, self.log.back());
     out.Sync(stampede::SyncToken());
     if (!is_early) Stream(self, self.log.size() - 1, out);
   }
@@ -79,9 +80,11 @@ void Pipeline::OnMessage(const Context& context, Replica& self, NodeId, const En
 
 bool Pipeline::CopiesTheSource(const stampede::Observation<Pipeline>& seen) {
   if (seen.node.is_client() || seen.node == kSource) return true;
-  const std::vector<std::int64_t>& stored = seen.disks[kSource.index()].log;
-  const std::vector<std::int64_t>& copy = seen.replica().log;
-  return copy.size() <= stored.size() && std::equal(copy.begin(), copy.end(), stored.begin());
+  const stampede::DiskLog<std::int64_t>& stored = seen.disks[kSource.index()].log;
+  std::uint64_t at = 0;
+  return std::ranges::all_of(seen.replica().log, [&](std::int64_t element) {
+    return ++at <= stored.size() && stored.At(at) == element;
+  });
 }
 
 std::string Pipeline::Undelivered(const stampede::Observation<Pipeline>& seen) {

@@ -35,7 +35,7 @@ class OneWinner {
       return Violated(
           kInfo, seen,
           seen.node.ToString() + " and " + other.ToString() + " could both win the next election",
-          {Describe(seen, seen.node), Describe(seen, other)},
+          {ShowNode(seen, seen.node), ShowNode(seen, other)},
           {"disjoint-quorums", {seen.node, other}});
     }
     return std::nullopt;
@@ -54,7 +54,7 @@ class OneWinner {
     return a.IsMajority(for_a) && b.IsMajority(for_b) && (for_a | for_b).size() >= needed;
   }
 
-  static std::string Describe(const Observation<P>& seen, NodeId id) {
+  static std::string ShowNode(const Observation<P>& seen, NodeId id) {
     return id.ToString() + " knows the group " + Show(seen.replica(id).group) +
            "; its log would win the votes of " + Show(WouldVoteFor(seen, id));
   }

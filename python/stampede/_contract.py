@@ -45,12 +45,13 @@ def _stem(name: str) -> str:
     return re.sub("[-_]", "", name).lower()
 
 
-def _mentions(name: str, sources: Iterable[str]) -> int:
-    count = 0
+def _is_only_defined(name: str, sources: Iterable[str]) -> bool:
+    before: set[bytes] = set()  # each mention outside of comments: "def ", or nothing
     for file in sources:
         with contextlib.suppress(OSError), open(file, "rb") as source:
-            count += len(re.findall(rb"\b%s\b" % re.escape(name.encode()), source.read()))
-    return count
+            code = re.sub(rb"(?m)(^|\s)#.*", b"", source.read())
+            before.update(re.findall(rb"(def )?\b%s\b" % re.escape(name.encode()), code))
+    return before == {b"def "}
 
 
 def check_node(node_class: type, declared: Iterable[object], sources: Sequence[str]) -> None:
@@ -68,7 +69,7 @@ def check_node(node_class: type, declared: Iterable[object], sources: Sequence[s
             import difflib  # most programs are spared this import
 
             meant = difflib.get_close_matches(stem, handlers, n=1, cutoff=0.8)
-            if meant and _mentions(name, sources) == 1:  # only its definition
+            if meant and _is_only_defined(name, sources):
                 sys.exit(
                     f"stampede: {node_class.__name__}.{name} is never called."
                     f" Did you mean {handlers[meant[0]]}?"

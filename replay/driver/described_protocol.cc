@@ -371,6 +371,7 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
   if (choices.workload.mix == WorkloadChoice::Mix::kDrawn && !facts().draws_kinds) {
     return absl::InvalidArgumentError(std::string(name()) + " declares no operation types to mix");
   }
+  settings.has_conditions = checks->has_conditions();
   settings.checks_liveness = false;
   if (auto status = CheckEverySize(settings); !status.ok()) return status;
   std::string why_no_liveness = FitLiveness(settings, *checks);

@@ -214,7 +214,9 @@ std::uint32_t DrawFirstVersion(std::uint64_t draw, const Versions& versions,
 // The exam of a protocol with its own clients only watches terms and digests. That costs as many
 // events as the run before it, and such hunts make many runs, so few of them have one.
 ExamOptions DrawExam(std::uint64_t draw, const AnyHuntSettings& settings) {
-  if (!settings.base->facts().has_harness && !Chance(Mix(draw, 2), kMillion / 8)) return {};
+  if (!settings.base->facts().has_harness && !settings.has_conditions &&
+      !Chance(Mix(draw, 2), kMillion / 8))
+    return {};
   ExamOptions exam{kTimeoutsOfRest};
   if (Chance(draw, settings.base->facts().has_harness ? kMillion / 16 : kMillion / 64))
     exam.timeouts = static_cast<std::uint32_t>(LogBetween(Mix(draw, 1), 128, 511));

@@ -35,8 +35,9 @@ struct AnyHuntSettings {
   bool checks_liveness = true;  // so a run needs timers with which P promises it
   // With a layout: the sizes that are not drawn. `replicas` counts only if `fixed.replicas`.
   GroupSizes groups = {};
-  bool guess_roles = false;                // even if the protocol has Summarize
-  bool has_liars = false;                  // the Budget of some cluster size has `byzantine`
+  bool guess_roles = false;     // even if the protocol has Summarize
+  bool has_conditions = false;  // an Eventually, which only the post-recovery check sees stay true
+  bool has_liars = false;       // the Budget of some cluster size has `byzantine`
   std::vector<Guarantee> guarantees = {};  // for both see RunSettings
   std::vector<Guarantee> waives = {};
 };

@@ -99,7 +99,8 @@ class PostRecoveryCheck::Sitting {
       if (stage_.owes_writes) idle_until_ = std::max(idle_until_, now + wait);
     }
     // The checks of an external program may watch conditions of their own.
-    const bool may_watch = world.nodes().facts().has_harness && stage_.judges_rest;
+    const bool may_watch =
+        (world.nodes().facts().has_harness || checks.has_conditions()) && stage_.judges_rest;
     if (idle_until_ == now && !has_questions_ && !may_watch) return false;
     stage_.has_begun = stage_.idles = true;
     world.SetExam(stage_);

@@ -83,6 +83,7 @@ OVERLOADS = [
     ("OnMessage", "static void OnMessage(X, User&, NodeId, Ping&, Out);"),
     ("OnMessage", "static void OnMessage(X, User&, const Ping&, NodeId, Out);"),
     ("Vary", "static void Vary(std::uint64_t, Cluster<C>);"),
+    ("Vary", "static Cluster<C> Vary(std::uint64_t, const Cluster<C>&);"),
     ("Pending", "static std::string Pending(const Context<C>&, const Replica&);"),
     ("kConverges", "static constexpr bool kConverges() { return true; }"),
     ("kConverges", "bool kConverges = true;"),

@@ -90,6 +90,7 @@ struct Library : hosted::internal::LibraryNode {
   static constexpr auto kDefects = EnumNames(Order{});
   static constexpr bool kKeepsTerm = true;
   static constexpr bool kSummaryIsReentrant = true;
+  struct OnRequest;  // hides the handler, since this test has no clients
 
   explicit Library(hosted::Env& env)
       : LibraryNode(env, {{Start, Receive, [](void*) {}, nullptr, Status, Free},

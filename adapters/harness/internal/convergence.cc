@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/internal/time_text.h"
@@ -26,6 +27,16 @@ std::string AndMore(std::size_t all) {
 // "r1", or "k0 of r1"
 std::string PlaceOf(const std::string& key, NodeId node) {
   return (key.empty() ? "" : key + " of ") + node.ToString();
+}
+
+// A node is only asked for the keys that it serves.
+auto ViewsWith(const std::string& key, const Debts::Views& views) {
+  std::vector<std::pair<NodeId, const Debts::Holding&>> holders;
+  for (const auto& [node, view] : views) {
+    if (const auto held = view.find(key); held != view.end())
+      holders.emplace_back(node, held->second);
+  }
+  return holders;
 }
 
 }  // namespace
@@ -103,8 +114,8 @@ std::set<std::string> Debts::keys() const {
 Debts::Shortfall Debts::Compare(const Views& views, std::uint64_t unheard) const {
   if (workload_ == WorkloadKind::kQueue) return OfQueue(unanswered_dequeues_ - unheard);
   Shortfall shortfall;
-  for (const auto& [key, holding] : views.begin()->second) {
-    if (!keys_.contains(key)) continue;
+  for (const auto& [key, owed] : keys_) {
+    if (ViewsWith(key, views).empty()) continue;
     CompareElements(key, views, shortfall);
     if (owes_values_) CompareValues(key, views, shortfall);
     CompareLateWrites(key, views, shortfall);
@@ -116,8 +127,8 @@ void Debts::CompareLateWrites(const std::string& key, const Views& views,
                               Shortfall& shortfall) const {
   const OfKey& owed = keys_.at(key);
   if (!owed.owes_late) return;
-  for (const auto& [node, view] : views) {
-    const std::optional<std::int64_t> value = view.at(key).value;
+  for (const auto& [node, holding] : ViewsWith(key, views)) {
+    const std::optional<std::int64_t> value = holding.value;
     if (!value.has_value() || owed.late.contains(*value) || owed.in_doubt.contains(*value))
       continue;
     if (shortfall.details.empty()) {
@@ -146,10 +157,10 @@ void Debts::CompareValues(const std::string& key, const Views& views, Shortfall&
   const auto distance = [&](absl::int128 a, absl::int128 b) {
     return HasCells(workload_) ? 1 : 1 + std::max(a, b) - std::min(a, b);
   };
-  const auto& [first, first_view] = *views.begin();
-  const std::optional<std::int64_t> first_value = first_view.at(key).value;
-  for (const auto& [node, view] : views) {
-    const std::optional<std::int64_t> value = view.at(key).value;
+  const NodeId first = ViewsWith(key, views).front().first;
+  const std::optional<std::int64_t> first_value = views.at(first).at(key).value;
+  for (const auto& [node, holding] : ViewsWith(key, views)) {
+    const std::optional<std::int64_t> value = holding.value;
     const absl::int128 number = value.value_or(0);
     const bool is_part_of_sum =
         workload_ == WorkloadKind::kCounter && number >= 0 && number <= most_;
@@ -173,13 +184,13 @@ void Debts::CompareElements(const std::string& key, const Views& views,
                             Shortfall& shortfall) const {
   const auto& owed = keys_.at(key).elements;
   std::map<std::int64_t, NodeId> others;  // never acknowledged, and a node that has it
-  for (const auto& [node, view] : views) {
-    for (const std::int64_t element : view.at(key).elements) {
+  for (const auto& [node, holding] : ViewsWith(key, views)) {
+    for (const std::int64_t element : holding.elements) {
       if (!owed.contains(element)) others.try_emplace(element, node);
     }
   }
-  for (const auto& [node, view] : views) {
-    const auto lacks = [&held = view.at(key).elements](const auto& one) {
+  for (const auto& [node, holding] : ViewsWith(key, views)) {
+    const auto lacks = [&held = holding.elements](const auto& one) {
       return !held.contains(one.first);
     };
     if (const auto lost = std::ranges::find_if(owed, lacks); lost != owed.end()) {
@@ -412,10 +423,11 @@ Found Convergence::EndRound(NodeId client, const Moment& at) {
     if (!missed.empty() && reader.alike < kRoundsUntilNoReader && !is_late) return std::nullopt;
     if (missed.empty()) all_agreed_at_ = at.now;
     if (!HasStayed(*round, *healed_)) return std::nullopt;
-    debts_.Agree(round->views.begin()->second);
     std::size_t settled = 0;
-    for (const auto& [key, holding] : round->views.begin()->second)
-      settled += unsettled_.erase(key);
+    for (const auto& [node, view] : round->views) {
+      debts_.Agree(view);
+      for (const auto& [key, holding] : view) settled += unsettled_.erase(key);
+    }
     if (settled > 0) judged_ += round->reads;
     return std::nullopt;
   }

@@ -110,6 +110,10 @@ constexpr bool CheckNode() {
   constexpr bool kHasOwnOperations = !harness::ChoosesWorkload<Node> && requires {
     typename Node::Operation;
   };
+  static_assert(
+      !requires { typename Node::Invariants; } && !requires { &Node::Summarize; },
+      "a hosted class reports with Summary(), and its Invariants belong in a struct that derives "
+      "from Hosted");
   if constexpr (IsKernel<Node>) {
     return true;
   } else if constexpr (::stampede::internal::CheckMembers<Node, Node>(Table())) {
