@@ -1,5 +1,6 @@
 // A source stores what clients add, and streams it through a relay to tables, which clients read.
-#pragma once
+#ifndef STAMPEDE_EXAMPLES_PIPELINE_PIPELINE_H_
+#define STAMPEDE_EXAMPLES_PIPELINE_PIPELINE_H_
 
 #include <cstdint>
 #include <set>
@@ -74,3 +75,5 @@ struct Pipeline : stampede::harness::WithWorkload<Pipeline> {
 };
 
 STAMPEDE_DECLARE_DRIVER(Pipeline);
+
+#endif  // STAMPEDE_EXAMPLES_PIPELINE_PIPELINE_H_
