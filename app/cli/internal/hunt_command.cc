@@ -222,7 +222,7 @@ void AddLongHunts(Subcommand& command, HuntArguments& options) {
                   "Do not count corpus entries that still fail. Random runs that fail always "
                   "count: to excuse old failures there, use --baseline");
   command.AddFlag("--dry-run", options.dry_run,
-                  "List the members of a C++ protocol and the defaults in force, then hunt for two "
+                  "List what the protocol declares and the defaults in force, then hunt for two "
                   "seconds and estimate what --core-hours would cover");
   command.Add("--core-hours", options.core_hours, "The number of core-hours for --dry-run");
 }
