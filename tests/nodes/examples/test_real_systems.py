@@ -95,6 +95,7 @@ def test_the_bug_of_the_readme():
 
 
 @pytest.mark.parametrize("runs", [count(4, 500)])
+@pytest.mark.nightly
 def test_etcd_is_clean_with_linearizable_reads(runs):
     code, said = hunt("etcd/cluster.json", "--runs", runs)
     assert code == 0, said
@@ -129,6 +130,7 @@ def test_postgresql_is_clean_with_a_synchronous_standby(runs):
 @pytest.mark.parametrize(
     ("file", "anomaly"), [("asynchronous", "incompatible-order"), ("repeatable-read", "G2-item")]
 )
+@pytest.mark.nightly
 def test_a_hunt_finds_the_anomalies_of_postgresql(file, anomaly, seed):
     find(
         f"postgresql/{file}.json",

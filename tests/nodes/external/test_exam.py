@@ -54,6 +54,7 @@ def hunt_until(node, runs, *options):
 
 
 @pytest.mark.parametrize(("name", "bug", "violation", "text", "runs", "options"), BUGS)
+@pytest.mark.nightly(keep=10)
 def test_a_default_hunt_finds(name, bug, violation, text, runs, options, tmp_path):
     node = system(name, bug)
     code, said = hunt_until(node, runs, *options)

@@ -33,6 +33,7 @@ def test_correct_nodes_need_no_line():
 
 
 @pytest.mark.parametrize("flaw", FLAWS)
+@pytest.mark.nightly(keep=3)
 def test_a_guarantee_has_three_states(flaw):
     guarantee = FLAWS[flaw]
     options = [*OPTIONS, "--faults=restart,drop"]

@@ -54,6 +54,7 @@ def test_a_probe_prints_what_it_does_on_linux(tmp_path, probe):
         ("posix", "sync .; rm old", {"hard old soft | old", "hard soft | old"}),
     ],
 )
+@pytest.mark.nightly(keep=1)
 def test_a_crash_keeps_a_link_whole_or_not_at_all(tmp_path, kind, syncs, left):
     script = f"echo $(ls) '|' $(readlink soft); ln old hard; ln -s old soft; {syncs}; sleep 1000"
     option = cluster(tmp_path, script, {"files": {"old": "x"}}, file_system=kind)
@@ -73,6 +74,7 @@ def test_a_crash_keeps_a_link_whole_or_not_at_all(tmp_path, kind, syncs, left):
         ("ext4", "chmod 600 f; touch other; sync other", {"600"}),
     ],
 )
+@pytest.mark.nightly(keep=1)
 def test_a_crash_leaves_a_file_its_name_and_a_mode_that_it_had(tmp_path, kind, script, left):
     script = f"test $(cut -d. -f1 /proc/uptime) -lt 999 || {{ {script}; sleep 99; }}; stat -c %a f"
     option = cluster(tmp_path, script + "; sleep 99", {"files": {"f": "x"}}, file_system=kind)

@@ -49,6 +49,7 @@ def summary(line, *more, **how):
 
 
 @pytest.mark.parametrize("name", CHALLENGES)
+@pytest.mark.nightly(keep=4)
 def test_the_command_of_a_challenge_has_its_load(name):
     line = CHALLENGES[name]
     hunt = summary(line)
@@ -84,6 +85,7 @@ def test_the_first_run_is_finished_however_long_it_takes():
     assert code == 0 and "The run with your load" in said, said
 
 
+@pytest.mark.nightly
 def test_a_bug_that_needs_the_load_is_found_and_replays():
     code, said = run_test(CHALLENGES["2"], "--no-shrink", variant="wraps")
     assert code == 1 and "VIOLATION unique-ids" in said, said
@@ -138,12 +140,14 @@ def test_any_workload_has_figures_behind_coverage(python_project):
     ("variant", "code"), [("", 0), ("polls", 0), ("only-reads", 1), ("writes-the-same", 1)]
 )
 @pytest.mark.parametrize("command", ["test --time-limit 5", "hunt"])
+@pytest.mark.nightly(keep=2)
 def test_a_counter_must_write_before_it_reads_or_keep_reading(command, variant, code):
     node = "--bin", f"{NODE} g-counter {variant}", "-w", "g-counter", "--node-count", 3
     ended, said = stampede(*command.split(), *node, "--runs", 4, "--seed", 1, "--no-shrink")
     assert ended == code and ("VIOLATION convergence" in said) == (code == 1), said
 
 
+@pytest.mark.nightly
 def test_a_node_that_retries_for_ever_is_found_in_the_first_run():
     code, said = run_test(CHALLENGES["4"], "--no-shrink", variant="retries-for-ever")
     assert code == 1 and "VIOLATION progress" in said, said

@@ -58,6 +58,7 @@ def play(folder, program, *steps, replicas=2, expect="pass"):
 
 @pytest.mark.parametrize("runs", [count(2, 40)])
 @pytest.mark.parametrize("workload", WORKLOADS)
+@pytest.mark.nightly(keep=4)
 def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
     code, said = hunt(node(workload), "--coverage", runs=runs)
     assert code == 0, said
@@ -90,6 +91,7 @@ def test_a_correct_node_passes_and_its_answers_are_judged(workload, runs):
         ("kafka", "one-index", "convergence"),
     ],
 )
+@pytest.mark.nightly(keep=6)
 def test_a_planted_bug_is_found(workload, bug, invariant):
     assert violated(node(workload, bug)) == invariant
 
@@ -146,6 +148,7 @@ def test_total_availability_demands_every_answer() -> None:
 
 
 @pytest.mark.parametrize("model", ["serializable", "strong-session-serializable"])
+@pytest.mark.nightly
 def test_seq_kv_is_no_weaker_than_sequential(model):
     code, said = hunt(node("txn-list-append", "seq-kv"), "--consistency-models", model)
     assert code == 0, said
@@ -156,6 +159,7 @@ def test_one_client_of_seq_kv_sees_its_writes_and_one_of_lww_kv_need_not():
     assert violated(node("lin-kv", "lww-kv", nodes=1)) == "linearizability"
 
 
+@pytest.mark.nightly
 def test_kills_are_a_choice():
     assert violated(node("broadcast"), "--nemesis", "kill,partition") == "convergence"
     code, said = hunt(node("broadcast", "survives-kills"), "--nemesis", "kill,partition")
@@ -200,6 +204,7 @@ def test_nodes_get_the_topology_and_standard_error_is_their_log(tmp_path, topolo
     assert f"n1: neighbours {of_n1}\n" in said
 
 
+@pytest.mark.nightly
 def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
     program = node("broadcast", "sends-once", nodes=5)
     code, said = hunt(program, "--no-shrink")
@@ -216,6 +221,7 @@ def test_a_finding_shrinks_and_every_tool_takes_it(tmp_path):
     assert "gossip#1" in stampede("debug", *program, shrunk, stdin="run\nlist 1000\n")[1]
 
 
+@pytest.mark.nightly
 def test_runs_repeat():
     code, said = stampede(
         "hunt", *node("kafka"), "--runs", 5, "--jobs", 2, "--check-determinism", "--coverage"
