@@ -106,7 +106,7 @@ struct ConfigWithOptions<std::index_sequence<kPlaces...>> {
   bool draws_tick_first = false;
 
   static constexpr std::string_view kTypeName = "Config";
-  static constexpr std::size_t kLeftOutMembers = sizeof...(kPlaces) == 0 ? 1 : 0;  // `values`
+  STAMPEDE_LEFT_OUT(values)  // its elements are fields
   static constexpr std::array<std::string_view, sizeof...(kPlaces) + 2> FieldNames() {
     return {"defect", kLibraryOptions[kPlaces].name..., "draws_tick_first"};
   }
