@@ -87,6 +87,7 @@ list(FILTER object INCLUDE REGEX "/main(\\.cc)?\\.o$")
 file(TIMESTAMP ${object} before "%s.%f")
 replace(${library} "${check}" "${broken_check}")
 if(LANGUAGE STREQUAL rust)  # a second node in the same program saves a build
+  file(READ ${work}/demo/src/main.rs one_node)
   replace(src/main.rs "fn main() {" [[
 struct Slip;
 impl stampede::Node for Slip {
@@ -105,6 +106,7 @@ if(LANGUAGE STREQUAL rust)
   set(ENV{SLIP} 1)
   expect(1 "VIOLATION[^\n]*declares `actions` if the node has `fn act`" hunt --seed 1 --no-shrink)
   unset(ENV{SLIP})
+  file(WRITE ${work}/demo/src/main.rs "${one_node}")
 endif()
 file(TIMESTAMP ${object} after "%s.%f")
 if(NOT before STREQUAL after)
