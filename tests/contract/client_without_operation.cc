@@ -6,6 +6,7 @@ namespace stampede {
 
 struct Broken : Least<Broken> {
   using Client = User;
+  using Result = int;
 };
 
 const int kResult = Run<Broken>();
