@@ -121,11 +121,11 @@ test: configure-test
 	STAMPEDE_RANDOM_HISTORIES=1000 $(CTEST) -LE 'long|package' -E '_NOT_BUILT$$' | tools/ctest_progress.sh
 	@! command -v python3 >/dev/null || $(CHECK_SKIPS)
 
-# The slowest long tests run only if STAMPEDE_NIGHT is set.
+# .ci/run leaves out the slowest long tests, by setting STAMPEDE_SKIP_SLOW.
 NIGHTLY_LONG_TESTS = ^ways.small.binary|^ways.maelstrom|MisbehavingTest.*/floods|ShippedSearchTest.*/abd|NoCombinationOfReports.*/external|OfAFileThatIsJustWithin|HideNothingOfRaft
 test-long: build
 	@tools/install-dependencies.sh long
-	$(CTEST) -L long $$([[ -n $$STAMPEDE_NIGHT ]] || echo '-E $(NIGHTLY_LONG_TESTS)') $(CTEST_ARGS) | tools/ctest_progress.sh
+	$(CTEST) -L long $$([[ -z $$STAMPEDE_SKIP_SLOW ]] || echo '-E $(NIGHTLY_LONG_TESTS)') $(CTEST_ARGS) | tools/ctest_progress.sh
 	@$(CHECK_SKIPS)
 
 test-package: configure

@@ -36,7 +36,7 @@ def pytest_collection_modifyitems(config, items):
         if item.path.name != "test_real_systems.py":
             item.add_marker(pytest.mark.xdist_group(item.path.stem))
         seen[item.function] += 1
-        mark = count(item.get_closest_marker("nightly"), None)
+        mark = item.get_closest_marker("nightly") if os.environ.get("STAMPEDE_SKIP_SLOW") else None
         is_left = mark is not None and seen[item.function] > mark.kwargs.get("keep", 0)
         (left if is_left else kept).append(item)
     config.hook.pytest_deselected(items=left)
