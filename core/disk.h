@@ -39,11 +39,11 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/disk_edit.h"
-#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/log/shared_log.h"
 #include "stampede/core/shared_map.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/disk_edit.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede {
 

@@ -16,14 +16,14 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/input.h"
+#include "stampede/core/contract/timer.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
-#include "stampede/core/internal/disk_edit.h"
-#include "stampede/core/internal/log_line.h"
-#include "stampede/core/internal/timer.h"
-#include "stampede/core/internal/unnamed.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/text/log_line.h"
+#include "stampede/core/text/unnamed.h"
+#include "stampede/core/values/disk_edit.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 
@@ -101,7 +101,7 @@ class Effects {
     items_.back().at_once = true;
   }
   // Sets the timer to expire after `delay`, without waiting for a sync. Replaces an earlier
-  // deadline of the same timer: the same enumerator, or an equal value (core/internal/timer.h).
+  // deadline of the same timer: the same enumerator, or an equal value (core/contract/timer.h).
   void SetTimer(Timer timer, Duration delay) {
     if (!AssertNamedTimer(timer)) return;
     Item& item = Add(EffectKind::kSetTimer, 0);

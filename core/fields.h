@@ -38,7 +38,7 @@
 #include <tuple>
 #include <type_traits>
 
-#include "stampede/core/internal/same_bits.h"
+#include "stampede/core/values/same_bits.h"
 
 namespace stampede {
 

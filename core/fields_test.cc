@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/json.h"
-#include "stampede/core/number.h"
 #include "stampede/core/show.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/values/number.h"
 
 namespace stampede {
 namespace {

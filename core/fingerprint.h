@@ -10,9 +10,9 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/core/versions.h"
 
 namespace stampede {

@@ -8,11 +8,11 @@
 #include <span>
 
 #include "stampede/core/connectivity.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
-#include "stampede/core/input.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

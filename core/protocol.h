@@ -35,18 +35,18 @@
 #include <variant>
 
 #include "absl/status/status.h"
-#include "stampede/core/cluster.h"  // IWYU pragma: export
 #include "stampede/core/contract/adapter_traits.h"
 #include "stampede/core/contract/check.h"
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/cluster.h"  // IWYU pragma: export
+#include "stampede/core/contract/defect.h"
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/contract/input.h"
+#include "stampede/core/contract/protocol_access.h"  // IWYU pragma: export
+#include "stampede/core/contract/protocol_types.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
-#include "stampede/core/input.h"
-#include "stampede/core/internal/protocol_access.h"  // IWYU pragma: export
-#include "stampede/core/internal/protocol_types.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
-#include "stampede/core/reports/guarantees.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 
@@ -55,7 +55,7 @@ namespace stampede {
 // always derives their equality, fingerprint, text and JSON.
 //
 // Your own code and tests call Next(), NewReplica() and the other functions of
-// core/internal/protocol_access.h, which apply the defaults.
+// core/contract/protocol_access.h, which apply the defaults.
 
 // A protocol that the World can run. If P breaks the contract, evaluating this concept is a compile
 // error that says what is missing, so it cannot select between overloads. A function that users

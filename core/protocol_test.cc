@@ -8,8 +8,8 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/json.h"
 #include "stampede/core/show.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 namespace {

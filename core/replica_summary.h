@@ -6,9 +6,9 @@
 #include <optional>
 #include <span>
 
-#include "stampede/core/clock_bounds.h"
+#include "stampede/core/contract/clock_bounds.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 

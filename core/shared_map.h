@@ -10,7 +10,7 @@
 
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/shared_rows.h"
+#include "stampede/core/values/shared_rows.h"
 
 namespace stampede {
 

@@ -14,9 +14,9 @@
 
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 

@@ -10,9 +10,9 @@
 #include <variant>
 
 #include "absl/container/inlined_vector.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/input.h"
 #include "stampede/core/observation.h"
 
 namespace stampede {

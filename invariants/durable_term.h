@@ -10,10 +10,10 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/invariants/durable_max.h"
 #include "stampede/invariants/invariant.h"
 

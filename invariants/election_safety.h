@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/progress.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede {

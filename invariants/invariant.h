@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/judged.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/observation.h"
-#include "stampede/core/violation.h"
 #include "stampede/invariants/client_history.h"
 #include "stampede/invariants/decided_log.h"
 

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "absl/base/attributes.h"
-#include "stampede/core/progress.h"
-#include "stampede/core/time.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/values/time.h"
 #include "stampede/invariants/functions.h"  // IWYU pragma: export
 #include "stampede/invariants/internal/invariant_members.h"
 #include "stampede/invariants/internal/part_checks.h"

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/show.h"
-#include "stampede/core/time.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/time.h"
 #include "stampede/invariants/converged.h"
 #include "stampede/invariants/internal/catch_up.h"
 #include "stampede/invariants/invariant.h"
@@ -37,8 +37,8 @@ constexpr bool IsOfLiveness(std::string_view invariant) {
 
 // Within a bound after healing, every pending operation is answered ("progress"), and the replicas
 // converge ("convergence") and finish their pending work ("duties"). Under lasting faults this
-// applies only to the replicas for which the protocol promises progress (core/progress.h). Their
-// terms and leaders must then also stop changing ("stability").
+// applies only to the replicas for which the protocol promises progress (core/contract/progress.h).
+// Their terms and leaders must then also stop changing ("stability").
 template <class P>
 class Liveness {
  public:

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "stampede/core/kv/operation.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/invariants/linearizability/history.h"
 
 namespace stampede {

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/invariant.h"
 

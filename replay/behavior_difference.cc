@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_spans.h"
 

@@ -13,7 +13,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/groups/layout.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/run_difference.h"
 #include "stampede/sim/run_control.h"
 

@@ -6,7 +6,7 @@
 #include <zlib.h>
 #include <zstd.h>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 
 namespace stampede {
 namespace {

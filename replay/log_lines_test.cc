@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/json.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/text/json.h"
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/protocols/vsr_driver.h"
 
 namespace stampede {

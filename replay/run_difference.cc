@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/internal/json_difference.h"
 
 namespace stampede {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/scenarios/internal/layout_json.h"
 

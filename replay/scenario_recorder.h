@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/network.h"
+#include "stampede/core/contract/network.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/faults/fault_spans.h"

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/replay/internal/json_difference.h"
 
 namespace stampede {

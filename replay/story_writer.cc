@@ -1,7 +1,7 @@
 #include "stampede/replay/story_writer.h"
 
 #include "absl/strings/str_format.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/values/time.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/scenarios/stored_limits.h"
 #include "stampede/sim/adversaries/adversary.h"

@@ -9,7 +9,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_join.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/behavior_difference.h"
 #include "stampede/replay/internal/expander.h"
 #include "stampede/replay/internal/json_difference.h"

@@ -2,9 +2,9 @@
 #include <streambuf>
 #include <utility>
 
-#include "stampede/core/internal/plain_text.h"
-#include "stampede/core/internal/suggest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/plain_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/replay/internal/expander.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"

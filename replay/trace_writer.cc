@@ -3,9 +3,9 @@
 #include <typeinfo>
 #include <variant>
 
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/fault_json.h"

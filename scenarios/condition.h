@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/faults/patterns.h"
 
 namespace stampede {

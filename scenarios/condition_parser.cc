@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/scenarios/condition.h"
 
 namespace stampede {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/protocols/shipped.h"
 #include "stampede/scenarios/internal/condition_watch.h"
 #include "stampede/scenarios/scenario.h"

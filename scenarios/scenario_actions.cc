@@ -3,8 +3,8 @@
 #include <tuple>
 #include <vector>
 
-#include "stampede/core/internal/suggest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <limits>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/scenarios/internal/continuation.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/scenarios/internal/byzantine_json.h"
 #include "stampede/scenarios/internal/earlier_wording.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/scenarios/scenario.h"
 #include "tests/command.h"
 

@@ -1,11 +1,11 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/scenarios/internal/byzantine_json.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 #include "stampede/scenarios/internal/fault_json.h"

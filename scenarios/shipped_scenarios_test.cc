@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
 #include "stampede/protocols/shipped.h"

@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/decisions.h"
 #include "stampede/sim/faults/faults.h"
 #include "stampede/sim/names.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede {
 

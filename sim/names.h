@@ -13,8 +13,8 @@
 #include "absl/functional/function_ref.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/core/versions.h"
 
 namespace stampede {

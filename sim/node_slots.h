@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/faults/decisions.h"

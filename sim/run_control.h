@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "stampede/core/effects.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/engine/turn.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/sim/caveat_kind.h"
 
 namespace stampede::internal {

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "stampede/core/contract/guarantees.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/reports/guarantees.h"
 
 namespace stampede::internal {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 

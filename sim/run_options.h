@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "stampede/core/aim.h"
+#include "stampede/core/contract/aim.h"
 #include "stampede/core/fields.h"
+#include "stampede/core/process/sabotage.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/sabotage.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/faults/fault_choice.h"
 #include "stampede/sim/workload_choice.h"

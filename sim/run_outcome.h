@@ -9,11 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/reports/guarantees.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/byzantine/options.h"
 #include "stampede/sim/run_notes.h"
 

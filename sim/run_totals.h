@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/engine/coverage.h"
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/faults/faults.h"
@@ -53,7 +53,7 @@ struct AnswerCounts {
   }
 };
 
-// What a check has judged: see core/internal/judged.h. A check may count several units.
+// What a check has judged: see core/contract/judged.h. A check may count several units.
 struct CheckTally {
   std::string check;
   std::string unit;

@@ -1,6 +1,6 @@
 #include "stampede/sim/workload_choice.h"
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

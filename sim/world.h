@@ -18,8 +18,8 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/check.h"
 #include "stampede/core/observation.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/protocol.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/typed/protocol_nodes.h"

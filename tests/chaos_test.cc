@@ -22,7 +22,7 @@
 #include <unistd.h>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "tests/command_process.h"
 
 namespace stampede {

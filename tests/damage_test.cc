@@ -11,7 +11,7 @@
 #include <string>
 #include <sys/stat.h>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "tests/command_process.h"
 #include "tests/paths.h"
 

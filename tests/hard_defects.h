@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 #include "tests/paths.h"
 
 namespace stampede {

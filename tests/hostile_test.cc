@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "stampede/cli/internal/text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"
 #include "tests/command.h"

@@ -9,7 +9,7 @@
 #include <iostream>
 #include <string>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "tests/paths.h"
 

@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/run_position.h"
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/invariants/invariants_of.h"
 

@@ -4,7 +4,7 @@
 
 #include <ostream>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 
 namespace stampede {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hosted/hosted.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/command.h"

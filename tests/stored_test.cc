@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <string>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "tests/command_process.h"
 #include "tests/paths.h"
 

@@ -72,7 +72,7 @@ const std::vector<Ban>& Bans() {
       {R"(absl::Now|\bsystem_clock|\bhigh_resolution_clock)",
        std::string(kDeterministic),
        std::string(kNowhere),
-       "time is virtual and arrives in the input (core/time.h)",
+       "time is virtual and arrives in the input (core/values/time.h)",
        {"absl::Now()", "std::chrono::system_clock::now()", "high_resolution_clock::now()"}},
       {R"(\bsteady_clock)",
        std::string(kDeterministic),
@@ -81,14 +81,14 @@ const std::vector<Ban>& Bans() {
        {"std::chrono::steady_clock::now()"}},
       {R"(std::j?thread\b|std::\w*mutex\b|std::atomic|<thread>|<mutex>|<atomic>)",
        std::string(kDeterministic),
-       "^core/run_position[.]h$",  // its parent process reads it
+       "^core/process/run_position[.]h$",  // its parent process reads it
        "a run stays on one thread; only rooms about many runs use more (hunt/, testing/, cli/)",
        {"std::thread t;", "std::jthread t;", "std::mutex m;", "std::shared_mutex m;",
         "std::atomic<int> n;", "#include <thread>", "#include <mutex>", "#include <atomic>"}},
       {R"(\b(float|double)\b)",
        "^(core|sim)/",
        // These only carry the fields of users.
-       "^core/(show[.]|internal/(json_reader|json_writer|same_bits|value_reader|value_writer)[.])|"
+       "^core/(show|text/json_(reader|writer)|values/(same_bits|value_reader|value_writer))[.]|"
        "^sim/byzantine/liar[.]cc",
        "no floating point in decisions: probabilities are integers per million",
        {"double rate = 0;", "float f;"}},
@@ -484,7 +484,7 @@ void ExpectNone(Complaints (*rule)(const File&)) {
 TEST(SourceTree, IsFound) {
   std::set<std::string> paths;
   for (const File& file : Files()) paths.insert(file.path);
-  EXPECT_THAT(paths, testing::IsSupersetOf({"core/time.h", "tests/tidy_test.cc"}));
+  EXPECT_THAT(paths, testing::IsSupersetOf({"core/values/time.h", "tests/tidy_test.cc"}));
 }
 
 TEST(SourceTree, HasNoBannedCode) {
@@ -630,8 +630,8 @@ TEST(ForbiddenIncludes, Fires) {
   EXPECT_EQ(count("hunt/x.h", "stampede/replay/shrink/shrink.h"), 0);
   EXPECT_EQ(count("core/x.h", "../sim/world.h"), 1);
   EXPECT_EQ(count("core/x.h", "time.h"), 1);
-  EXPECT_EQ(count("core/x.h", "core/time.h"), 1);
-  EXPECT_EQ(count("core/x.h", "stampede/core/time.h"), 0);
+  EXPECT_EQ(count("core/x.h", "core/values/time.h"), 1);
+  EXPECT_EQ(count("core/x.h", "stampede/core/values/time.h"), 0);
   EXPECT_EQ(count("core/x.h", "absl/strings/str_cat.h"), 0);
   EXPECT_EQ(count("cli/x.h", "stampede/sim/world.h"), 0);
 }

@@ -8,7 +8,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hosted/hosted.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/invariants/key_value_history.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/kernel/disk/mount.h"
 #include "stampede/kernel/tasks/run_record.h"
 

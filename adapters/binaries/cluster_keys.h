@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "stampede/binaries/cluster_file.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede::binaries {
 

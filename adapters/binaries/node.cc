@@ -4,10 +4,10 @@
 #include <climits>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/kernel/tasks/stacks.h"
 
 namespace stampede::binaries {

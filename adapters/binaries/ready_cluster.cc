@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "stampede/binaries/node.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/kernel/tasks/snapshot.h"
 #include "stampede/sim/typed/protocol_options.h"

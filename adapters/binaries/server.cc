@@ -5,7 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/node.h"
 #include "stampede/binaries/ready_cluster.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/socket.h"
 

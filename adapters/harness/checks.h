@@ -19,9 +19,9 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/progress.h"
 #include "stampede/harness/internal/history_file.h"
 #include "stampede/harness/judge.h"
 #include "stampede/invariants/invariant_set.h"

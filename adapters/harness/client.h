@@ -7,12 +7,12 @@
 #include <optional>
 #include <variant>
 
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/cluster.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::harness {
 

@@ -15,8 +15,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/harness/client.h"
 #include "stampede/harness/operation.h"
 #include "stampede/harness/workload.h"

@@ -9,12 +9,12 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/input.h"
-#include "stampede/core/internal/judged.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/reports/guarantees.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/contract/input.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/contract/violation.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/harness/final_reads.h"
 #include "stampede/harness/operation.h"
 #include "stampede/harness/workload.h"

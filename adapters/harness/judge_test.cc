@@ -10,8 +10,8 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/harness/test_system.h"
 
 namespace stampede::harness::judge_test {

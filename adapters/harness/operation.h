@@ -14,7 +14,7 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/value_writer.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::harness {
 

@@ -15,13 +15,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "stampede/core/aim.h"
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/aim.h"
+#include "stampede/core/contract/cluster.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
-#include "stampede/core/input.h"
-#include "stampede/core/sabotage.h"
-#include "stampede/core/time.h"
+#include "stampede/core/process/sabotage.h"
+#include "stampede/core/values/time.h"
 #include "stampede/harness/operation.h"
 
 namespace stampede::harness {

@@ -4,9 +4,9 @@
 #include <cstdint>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::hosted {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 
 namespace stampede::internal {
 class ValueWriter;

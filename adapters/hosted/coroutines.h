@@ -31,7 +31,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/task.h"
 

@@ -21,8 +21,8 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/log_line.h"
-#include "stampede/core/time.h"
+#include "stampede/core/text/log_line.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/bytes.h"
 #include "stampede/hosted/file.h"
 #include "stampede/hosted/file_system.h"

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 
 namespace stampede::hosted {
 

@@ -12,7 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/hosted/file_system_kind.h"
 #include "stampede/hosted/internal/volume.h"
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 
 namespace stampede::hosted {
 

@@ -42,9 +42,9 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/harness/same_commands.h"
 #include "stampede/hosted/env.h"

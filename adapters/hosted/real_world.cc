@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/debugging/symbolize.h"
-#include "stampede/core/internal/caveats.h"
+#include "stampede/core/process/caveats.h"
 #include "stampede/hosted/internal/calls.h"
 #include "stampede/hosted/internal/system_calls.h"
 

@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/env.h"
 
 namespace stampede::hosted {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::kernel {
 

@@ -7,8 +7,8 @@
 #include <ctime>
 #include <optional>
 
-#include "stampede/core/internal/faults/hits.h"
-#include "stampede/core/time.h"
+#include "stampede/core/process/fault_hits.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::kernel {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::kernel {
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <sys/stat.h>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::kernel {
 

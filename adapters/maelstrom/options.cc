@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "stampede/binaries/interpreters.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/harness/final_reads.h"
 #include "stampede/isolation/levels.h"
 #include "stampede/maelstrom/protocol.h"

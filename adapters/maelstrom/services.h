@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/external/value.h"
 
 namespace stampede::maelstrom {

@@ -5,8 +5,8 @@
 
 #include "stampede/binaries/node.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/message_text.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/maelstrom/protocol.h"
 #include "stampede/maelstrom/wire.h"
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/json_scanner.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/json_scanner.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/external/reader.h"
 
 namespace stampede::maelstrom {

@@ -12,7 +12,7 @@
 #include <set>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/node/internal/disks.h"
 #include "stampede/node/internal/links.h"
 #include "stampede/node/internal/recorder.h"

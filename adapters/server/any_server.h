@@ -9,7 +9,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/node/internal/any_host.h"
 #include "stampede/node/options.h"
 

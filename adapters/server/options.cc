@@ -4,9 +4,9 @@
 #include <optional>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/suggest.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/suggest.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 namespace {

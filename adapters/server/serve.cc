@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/inherited_state.h"
-#include "stampede/core/json.h"
+#include "stampede/core/process/inherited_state.h"
+#include "stampede/core/text/json.h"
 #include "stampede/node/any_server.h"
 
 namespace stampede::internal {

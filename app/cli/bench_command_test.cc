@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/sim/test_echo_protocol.h"
 #include "tests/command.h"

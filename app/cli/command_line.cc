@@ -22,8 +22,8 @@
 #include "stampede/cli/internal/maelstrom_options.h"
 #include "stampede/cli/internal/standard_output.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/core/internal/inherited_state.h"
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/process/inherited_state.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/process/debuggers.h"
 
 namespace stampede {

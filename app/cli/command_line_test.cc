@@ -20,7 +20,7 @@
 #include <thread>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/protocols/abd_driver.h"
 #include "stampede/protocols/shipped.h"
 #include "tests/command.h"

@@ -13,7 +13,7 @@
 #include "absl/strings/ascii.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/invariants/invariant.h"
 #include "tests/command.h"
 #include "tests/paths.h"

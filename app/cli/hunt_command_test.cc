@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "tests/command.h"
 #include "tests/paths.h"
 

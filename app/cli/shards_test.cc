@@ -8,7 +8,7 @@
 #include <string>
 
 #include "stampede/cli/internal/choices.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "tests/command.h"
 
 namespace stampede {

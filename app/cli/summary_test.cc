@@ -8,7 +8,7 @@
 
 #include "stampede/cli/internal/hunt/one_hunt.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "tests/command.h"

@@ -53,7 +53,7 @@
   EXPECT_TRUE(::stampede::internal::FindsEveryDefect<Protocol>(__VA_ARGS__))
 
 // Passes if the invariants notice each way in which the saboteur spoils the protocol
-// (core/sabotage.h). Arguments: a protocol with clients, HuntOptions in braces.
+// (core/process/sabotage.h). Arguments: a protocol with clients, HuntOptions in braces.
 #define EXPECT_NOTICES_SABOTAGE(Protocol, ...) \
   EXPECT_TRUE(::stampede::internal::NoticesSabotage<Protocol>(__VA_ARGS__))
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/inherited_state.h"
+#include "stampede/core/process/inherited_state.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/finding_groups.h"

@@ -14,11 +14,11 @@
 #include <variant>
 
 #include "absl/status/status.h"
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/number.h"
-#include "stampede/core/payload.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/values/number.h"
+#include "stampede/core/values/payload.h"
 
 namespace stampede {
 namespace abd {

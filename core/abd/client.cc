@@ -3,8 +3,8 @@
 #include <variant>
 
 #include "stampede/core/abd/abd.h"
-#include "stampede/core/check.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 namespace {

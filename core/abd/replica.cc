@@ -2,7 +2,7 @@
 #include <variant>
 
 #include "stampede/core/abd/abd.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 namespace {

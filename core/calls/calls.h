@@ -22,14 +22,14 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 

@@ -14,12 +14,12 @@
 #include <vector>
 
 #include "stampede/core/calls/calls.h"  // IWYU pragma: export
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/cluster.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/groups/layout.h"
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/core/shared_map.h"
 
 namespace stampede {

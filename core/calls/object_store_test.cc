@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "stampede/core/calls/test_caller.h"
-#include "stampede/core/field_type.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/values/field_type.h"
 
 namespace stampede {
 namespace {

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/cluster.h"
+#include "stampede/core/contract/disk_faults.h"
+#include "stampede/core/contract/protocol_types.h"
 #include "stampede/core/contract/table.h"
-#include "stampede/core/disk_faults.h"
-#include "stampede/core/internal/protocol_types.h"
 #include "stampede/core/replica_summary.h"
 
 namespace stampede {

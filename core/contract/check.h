@@ -10,7 +10,7 @@
 #include "stampede/core/contract/handler_check.h"
 #include "stampede/core/contract/protocol_members.h"
 #include "stampede/core/contract/table.h"
-#include "stampede/core/field_type.h"
+#include "stampede/core/values/field_type.h"
 
 namespace stampede::internal {
 

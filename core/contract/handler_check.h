@@ -8,12 +8,12 @@
 #include <type_traits>
 #include <variant>
 
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/cluster.h"
+#include "stampede/core/contract/handlers.h"
+#include "stampede/core/contract/protocol_types.h"
 #include "stampede/core/contract/table.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/handlers.h"
-#include "stampede/core/internal/protocol_types.h"
 
 namespace stampede::internal {
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/check.h"
-#include "stampede/core/internal/suggest.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 namespace {

@@ -18,8 +18,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "stampede/core/check.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 

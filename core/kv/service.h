@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/ref.h"
+#include "stampede/core/values/ref.h"
 #include "stampede/core/wire/bytes.h"
 
 namespace stampede {

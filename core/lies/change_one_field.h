@@ -8,11 +8,11 @@
 #include <string>
 #include <tuple>
 
-#include "stampede/core/field_type.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/field_type.h"
+#include "stampede/core/values/payload.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 

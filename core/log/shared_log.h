@@ -19,12 +19,12 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/check.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/ref.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/ref.h"
 
 namespace stampede {
 

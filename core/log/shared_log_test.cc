@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "stampede/core/disk.h"
-#include "stampede/core/field_type.h"
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/service.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/values/field_type.h"
 
 namespace stampede {
 namespace {

@@ -26,7 +26,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/core/parts/composed_promises.h"
 #include "stampede/core/parts/composed_step.h"
 #include "stampede/core/parts/defects_with_parts.h"

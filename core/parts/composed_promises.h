@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/check.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/parts/composed_types.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/process/check.h"
 
 namespace stampede::internal {
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/parts/part.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::internal {
 

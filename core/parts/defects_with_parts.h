@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 
 namespace stampede::internal {
 

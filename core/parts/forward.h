@@ -7,10 +7,10 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/input.h"
 #include "stampede/core/effects.h"
-#include "stampede/core/input.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede::internal {
 

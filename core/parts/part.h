@@ -15,9 +15,9 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/check.h"
 #include "stampede/core/contract/literal.h"
 #include "stampede/core/parts/part_names.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/show.h"
 

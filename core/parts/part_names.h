@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "stampede/core/groups/layout.h"
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::internal {
 

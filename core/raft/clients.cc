@@ -3,9 +3,9 @@
 #include <utility>
 #include <variant>
 
-#include "stampede/core/check.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/raft/replica_step.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 namespace raft {

@@ -5,11 +5,11 @@
 #include <cstdint>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/raft/defects.h"
 #include "stampede/core/raft/group.h"
 #include "stampede/core/raft/types.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::raft {
 

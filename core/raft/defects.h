@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 
 namespace stampede::raft {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede::raft {
 

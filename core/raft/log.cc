@@ -1,9 +1,9 @@
 #include "stampede/core/raft/log.h"
 
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::raft {
 

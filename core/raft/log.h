@@ -13,13 +13,13 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/shared_rows.h"
 #include "stampede/core/kv/service.h"
 #include "stampede/core/log/shared_log.h"
-#include "stampede/core/payload.h"
 #include "stampede/core/raft/group.h"
 #include "stampede/core/raft/types.h"
-#include "stampede/core/ref.h"
+#include "stampede/core/values/payload.h"
+#include "stampede/core/values/ref.h"
+#include "stampede/core/values/shared_rows.h"
 
 namespace stampede::raft {
 

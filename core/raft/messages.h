@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/payload.h"
 #include "stampede/core/raft/log.h"
 #include "stampede/core/raft/types.h"
+#include "stampede/core/values/payload.h"
 
 namespace stampede::raft {
 

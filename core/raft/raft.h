@@ -13,8 +13,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "stampede/core/defect.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/contract/defect.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/raft/config.h"
 #include "stampede/core/raft/given_disk.h"
@@ -22,6 +21,7 @@
 #include "stampede/core/raft/messages.h"
 #include "stampede/core/raft/replica.h"
 #include "stampede/core/raft/types.h"
+#include "stampede/core/values/payload.h"
 
 namespace stampede {
 

@@ -34,12 +34,12 @@
 
 #include "absl/status/status.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/service.h"
 #include "stampede/core/parts/forward.h"
 #include "stampede/core/raft/raft.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/core/wire/schema.h"
 
 namespace stampede {

@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
 #include "stampede/core/kv/service.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/payload.h"
 #include "stampede/core/raft/group.h"
 #include "stampede/core/raft/log.h"
 #include "stampede/core/raft/messages.h"
 #include "stampede/core/raft/types.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/payload.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede::raft {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <concepts>
 
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede::raft {
 

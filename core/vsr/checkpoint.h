@@ -11,7 +11,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/kv/service.h"
-#include "stampede/core/ref.h"
+#include "stampede/core/values/ref.h"
 #include "stampede/core/vsr/client_table.h"
 #include "stampede/core/vsr/group.h"
 #include "stampede/core/vsr/types.h"

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <variant>
 
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/core/vsr/vsr.h"
 
 namespace stampede {

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/core/vsr/group.h"
 #include "stampede/core/vsr/types.h"
 

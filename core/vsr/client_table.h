@@ -10,7 +10,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/shared_rows.h"
+#include "stampede/core/values/shared_rows.h"
 #include "stampede/core/vsr/types.h"
 
 namespace stampede::vsr {

@@ -5,8 +5,8 @@
 #include <cstdint>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/core/vsr/defects.h"
 #include "stampede/core/vsr/types.h"
 

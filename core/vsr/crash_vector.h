@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "stampede/core/hash.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/ref.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/ref.h"
 
 namespace stampede::vsr {
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 
 namespace stampede::vsr {
 

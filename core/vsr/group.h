@@ -10,7 +10,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/core/vsr/types.h"
 
 namespace stampede::vsr {

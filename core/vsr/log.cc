@@ -1,8 +1,8 @@
 #include "stampede/core/vsr/log.h"
 
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/value_writer.h"
 
 namespace stampede::vsr {
 

@@ -9,7 +9,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/log/shared_log.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/core/vsr/group.h"
 #include "stampede/core/vsr/types.h"
 

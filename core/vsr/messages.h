@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/core/vsr/checkpoint.h"
 #include "stampede/core/vsr/crash_vector.h"
 #include "stampede/core/vsr/group.h"

@@ -6,10 +6,10 @@
 #include <optional>
 
 #include "absl/container/inlined_vector.h"
+#include "stampede/core/contract/input.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
 #include "stampede/core/kv/service.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/core/vsr/checkpoint.h"
 #include "stampede/core/vsr/client_table.h"
 #include "stampede/core/vsr/config.h"

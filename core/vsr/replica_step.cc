@@ -5,7 +5,7 @@
 #include <optional>
 #include <variant>
 
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede::vsr {
 namespace {

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/vsr/vsr.h"
 
 namespace stampede::vsr {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/number.h"
+#include "stampede/core/values/number.h"
 
 namespace stampede::vsr {
 

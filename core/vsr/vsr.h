@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "stampede/core/defect.h"
+#include "stampede/core/contract/defect.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/kv/service.h"
-#include "stampede/core/payload.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/core/vsr/client.h"
 #include "stampede/core/vsr/config.h"
 #include "stampede/core/vsr/messages.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 

@@ -17,8 +17,8 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/groups/layout.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/core/versions.h"
 
 namespace stampede::internal {

@@ -3,7 +3,7 @@
 #ifndef STAMPEDE_CORE_WIRE_SAME_CLUSTER_H_
 #define STAMPEDE_CORE_WIRE_SAME_CLUSTER_H_
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/core/wire/record.h"
 
 namespace stampede::internal {

@@ -22,16 +22,16 @@
 #include <utility>
 #include <variant>
 
-#include "stampede/core/check.h"
 #include "stampede/core/contract/unlisted_member.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/kv/service.h"
 #include "stampede/core/log/shared_log.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/payload.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/core/versions.h"
 #include "stampede/core/wire/bytes.h"
 

@@ -9,8 +9,8 @@
 
 #include "gtest/gtest.h"
 #include "stampede/core/disk.h"
-#include "stampede/core/internal/readable.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/values/readable.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/schema.h"
 

@@ -6,8 +6,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/histories/read/notation.h"
 
 namespace stampede {

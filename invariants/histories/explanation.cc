@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/histories/internal/operation_text.h"
 #include "stampede/histories/models/direct_calls.h"
 #include "stampede/histories/read/history_builder.h"

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/internal/plain_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/plain_text.h"
 #include "stampede/histories/internal/operation_text.h"
 #include "stampede/histories/models/own_calls.h"
 #include "stampede/histories/offline_checker.h"

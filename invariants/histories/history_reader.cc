@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/plain_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/plain_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/histories/models/own_calls.h"
 #include "stampede/histories/read/elements.h"
 #include "stampede/histories/read/history_builder.h"

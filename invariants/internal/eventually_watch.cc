@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede::internal {
 

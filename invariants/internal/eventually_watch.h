@@ -12,10 +12,10 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/internal/judged.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/observation.h"
-#include "stampede/core/progress.h"
-#include "stampede/core/violation.h"
 
 namespace stampede::internal {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/protocol.h"
 #include "stampede/invariants/invariant.h"
 

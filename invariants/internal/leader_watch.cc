@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede::internal {
 namespace {

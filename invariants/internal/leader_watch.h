@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "stampede/core/connectivity.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/replica_summary.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

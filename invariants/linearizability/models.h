@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "stampede/core/check.h"
 #include "stampede/core/hash.h"
+#include "stampede/core/process/check.h"
 #include "stampede/invariants/linearizability/history.h"
 #include "stampede/invariants/linearizability/model.h"
 #include "stampede/invariants/linearizability/value_table.h"

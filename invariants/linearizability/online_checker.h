@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/values/kinds.h"
 #include "stampede/invariants/linearizability/internal/timeline.h"
 #include "stampede/invariants/linearizability/model.h"
 #include "stampede/invariants/linearizability/search_progress.h"

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/invariants/durable_max.h"
 #include "stampede/invariants/invariant.h"

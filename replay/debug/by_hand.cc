@@ -3,8 +3,8 @@
 #include <optional>
 #include <utility>
 
-#include "stampede/core/json.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/debug/debugger.h"
 #include "stampede/replay/run_recorder.h"
 

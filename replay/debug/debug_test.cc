@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/debug/debugger.h"
 #include "stampede/replay/run_source.h"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 

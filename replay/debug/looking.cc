@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/debug/debugger.h"
 #include "stampede/replay/internal/replayer.h"
 #include "stampede/replay/internal/unsynced_writes.h"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/replay/debug/debugger.h"
 
 namespace stampede {

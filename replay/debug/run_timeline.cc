@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/replay/internal/replayer.h"
 
 namespace stampede {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/replay/recording.h"
 
 namespace stampede {

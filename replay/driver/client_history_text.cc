@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 namespace {

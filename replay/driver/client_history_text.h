@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "stampede/core/input.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/contract/input.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/invariants/linearizability/history.h"
 #include "stampede/invariants/linearizability/history_checker.h"
 

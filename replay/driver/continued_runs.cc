@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/replay/driver/driver_history.h"
 #include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/scenario_run.h"

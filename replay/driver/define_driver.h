@@ -24,9 +24,9 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/internal/readable.h"
-#include "stampede/core/internal/slips.h"
+#include "stampede/core/contract/slips.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/readable.h"
 #include "stampede/replay/driver/new_protocol_driver.h"
 #include "stampede/replay/driver/protocol_table.h"
 #include "stampede/sim/typed/protocol_nodes.h"

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/protocol_run.h"

@@ -6,10 +6,10 @@
 #include <memory>
 #include <utility>
 
-#include "stampede/core/check.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/applicable_faults.h"

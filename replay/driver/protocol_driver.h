@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/contract/defect.h"
+#include "stampede/core/contract/network.h"
 #include "stampede/core/contract/table.h"
-#include "stampede/core/defect.h"
-#include "stampede/core/network.h"
-#include "stampede/core/settings/setting_info.h"
+#include "stampede/core/text/setting_info.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/run_difference.h"

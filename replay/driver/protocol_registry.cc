@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "stampede/core/check.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 

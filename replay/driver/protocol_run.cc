@@ -3,7 +3,7 @@
 #include <optional>
 #include <variant>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/replay/driver/driver_history.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/sim/engine/any_swarm_worker.h"

@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/defect.h"
-#include "stampede/core/internal/value_reader.h"
-#include "stampede/core/settings/setting_text.h"
+#include "stampede/core/contract/defect.h"
+#include "stampede/core/text/setting_text.h"
+#include "stampede/core/values/value_reader.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/history_source.h"
 #include "stampede/replay/driver/protocol_driver.h"

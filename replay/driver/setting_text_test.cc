@@ -1,5 +1,5 @@
 // What --set takes, and what a list says of it.
-#include "stampede/core/settings/setting_text.h"
+#include "stampede/core/text/setting_text.h"
 
 #include <array>
 #include <cstdint>

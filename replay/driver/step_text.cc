@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/check_marks.h"
 #include "stampede/sim/line_kind.h"
 #include "stampede/sim/names.h"

@@ -3,7 +3,7 @@
 #ifndef STAMPEDE_REPLAY_DRIVER_TYPED_PROTOCOL_DRIVER_H_
 #define STAMPEDE_REPLAY_DRIVER_TYPED_PROTOCOL_DRIVER_H_
 
-#include "stampede/core/json.h"  // IWYU pragma: export
+#include "stampede/core/text/json.h"  // IWYU pragma: export
 #include "stampede/invariants/invariants_of.h"
 #include "stampede/invariants/linearizability/linearizability.h"  // IWYU pragma: export
 #include "stampede/replay/driver/define_checks.h"                 // IWYU pragma: export

@@ -12,7 +12,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_cat.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede::internal {
 namespace abridging {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/internal/value_writer.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede::internal {

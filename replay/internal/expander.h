@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede::internal {
 

@@ -4,7 +4,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/substitute.h"
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 
 namespace stampede::internal {
 namespace {

@@ -1,5 +1,5 @@
 // What users are told about a guarantee that a run has violated, and that is neither declared nor
-// waived (core/reports/guarantees.h).
+// waived (core/contract/guarantees.h).
 #ifndef STAMPEDE_REPLAY_INTERNAL_GUARANTEE_TEXT_H_
 #define STAMPEDE_REPLAY_INTERNAL_GUARANTEE_TEXT_H_
 
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/reports/guarantees.h"
+#include "stampede/core/contract/guarantees.h"
 
 namespace stampede::internal {
 

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 namespace {

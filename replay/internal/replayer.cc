@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/check.h"
-#include "stampede/core/json.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/scenarios/internal/migrate.h"

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/recording.h"
 #include "stampede/replay/trace.h"

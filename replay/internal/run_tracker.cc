@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/traits_of_runs.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 
 namespace stampede::internal {
 

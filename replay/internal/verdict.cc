@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/caveats.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/caveats.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/sim/engine/calm.h"

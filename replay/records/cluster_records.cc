@@ -6,7 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/core/wire/same_cluster.h"
 #include "stampede/replay/records/record_reader.h"
 

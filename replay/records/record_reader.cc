@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/wire.h"
 #include "stampede/sim/run_options.h"

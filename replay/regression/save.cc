@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/json.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"

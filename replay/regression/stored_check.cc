@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "stampede/core/json.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede::report {
 namespace {

@@ -1,7 +1,7 @@
 #include "stampede/replay/report/markup.h"
 
 #include "absl/strings/str_replace.h"
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 
 namespace stampede::report {
 

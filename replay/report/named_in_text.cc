@@ -4,7 +4,7 @@
 #include <cctype>
 #include <string_view>
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede::report {
 namespace {

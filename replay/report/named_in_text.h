@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "stampede/core/node_id.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/replay/report/recorded_run.h"
 
 namespace stampede::report {

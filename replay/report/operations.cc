@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede::report {
 

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/same_finding.h"
 
 namespace stampede::report {

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "absl/strings/escaping.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/report/markup.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/report/report_recorder.h"

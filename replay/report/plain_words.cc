@@ -4,10 +4,10 @@
 #include <type_traits>
 
 #include "absl/strings/str_replace.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/sim/faults/fault_table.h"
 

@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/invariants/invariant.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/internal/run_tracker.h"  // IWYU pragma: export

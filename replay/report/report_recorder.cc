@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_spans.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/named_in_text.h"

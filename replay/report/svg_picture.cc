@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/report/internal/text_width.h"
 #include "stampede/replay/report/markup.h"
 #include "stampede/replay/report/named_in_text.h"

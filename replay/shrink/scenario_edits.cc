@@ -5,7 +5,7 @@
 #include <concepts>
 #include <type_traits>
 
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/fewer_liars.h"
 

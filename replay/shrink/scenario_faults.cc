@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede::internal {

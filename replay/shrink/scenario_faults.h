@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
 

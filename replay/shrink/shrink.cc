@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/fewer_liars.h"
 #include "stampede/replay/shrink/scenario_edits.h"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"

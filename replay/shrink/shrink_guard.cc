@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/runs/hunt.h"

@@ -1,7 +1,7 @@
 #include <functional>
 #include <map>
 
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/replay/shrink/scenario_edits.h"
 
 namespace stampede::scenario::edits {

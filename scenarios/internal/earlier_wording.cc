@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 
 namespace stampede::internal {
 namespace {

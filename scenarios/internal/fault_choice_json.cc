@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 namespace {

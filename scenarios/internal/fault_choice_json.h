@@ -2,7 +2,7 @@
 #ifndef STAMPEDE_SCENARIOS_INTERNAL_FAULT_CHOICE_JSON_H_
 #define STAMPEDE_SCENARIOS_INTERNAL_FAULT_CHOICE_JSON_H_
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/scenarios/internal/object_reader.h"
 #include "stampede/sim/faults/fault_choice.h"
 

@@ -4,8 +4,8 @@
 #include <type_traits>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede {
 namespace {

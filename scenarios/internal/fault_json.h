@@ -13,9 +13,9 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/scenarios/condition.h"
 #include "stampede/scenarios/internal/object_reader.h"
 #include "stampede/sim/faults/faults.h"

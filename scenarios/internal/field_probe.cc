@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede::internal {
 namespace {

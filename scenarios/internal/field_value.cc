@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede::internal {
 namespace {

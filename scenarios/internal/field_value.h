@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/scenarios/condition.h"
 
 namespace stampede::internal {

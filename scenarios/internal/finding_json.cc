@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede::internal {
 

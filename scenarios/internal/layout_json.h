@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "stampede/core/groups/layout.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede {

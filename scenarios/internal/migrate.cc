@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/time_text.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/sim/names.h"
 
 namespace stampede {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "stampede/core/internal/suggest.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/suggest.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 

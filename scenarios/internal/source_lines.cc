@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/internal/json_scanner.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/json_scanner.h"
+#include "stampede/core/text/number_text.h"
 
 namespace stampede::internal {
 namespace {

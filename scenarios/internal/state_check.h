@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/sim/run_control.h"
 
 namespace stampede::internal {

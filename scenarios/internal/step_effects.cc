@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/scenarios/internal/why_ineffective.h"
 #include "stampede/sim/faults/fault_table.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"

@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/object_reader.h"
 #include "stampede/sim/run_options.h"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/scenarios/scenario.h"
 
 namespace stampede::internal {

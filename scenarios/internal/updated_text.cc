@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/internal/json_scanner.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/json_scanner.h"
 
 namespace stampede::internal {
 namespace {

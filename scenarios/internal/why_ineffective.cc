@@ -2,8 +2,8 @@
 
 #include <variant>
 
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/text/time_text.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::internal {

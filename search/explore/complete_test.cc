@@ -11,7 +11,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "stampede/cli/command_line.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/explore/typed_explorer.h"

@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/violation.h"
 #include "stampede/explore/explorer.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"

@@ -12,7 +12,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/typed_explorer.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"

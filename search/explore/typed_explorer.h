@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/internal/value_reader.h"
+#include "stampede/core/values/value_reader.h"
 #include "stampede/explore/explorer.h"
 #include "stampede/explore/internal/node_stepper.h"
 #include "stampede/invariants/invariants_of.h"

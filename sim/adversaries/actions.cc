@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
 #include "stampede/sim/engine/checked_run.h"

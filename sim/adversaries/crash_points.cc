@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/step_rules.h"
+#include "stampede/core/contract/step_rules.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/adversaries/walks/walk_style.h"
 #include "stampede/sim/engine/any_world.h"

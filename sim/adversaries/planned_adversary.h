@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/adversaries/fault_plan.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
 #include "stampede/sim/node_slots.h"

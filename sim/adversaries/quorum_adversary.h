@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
 

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
 
 namespace stampede {

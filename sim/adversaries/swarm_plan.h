@@ -12,7 +12,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/faults/fault_choice.h"
 #include "stampede/sim/faults/fault_kinds.h"

@@ -8,8 +8,8 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/sim/adversaries/named_draws.h"
 
 namespace stampede::internal {

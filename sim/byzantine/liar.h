@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/sim/byzantine/options.h"
 
 namespace stampede::internal {

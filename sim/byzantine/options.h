@@ -10,7 +10,7 @@
 
 #include "absl/status/status.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "stampede/core/internal/value_writer.h"
 #include "stampede/core/protocol.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/sim/byzantine/liar.h"
 #include "stampede/sim/engine/protocol_facts.h"
 

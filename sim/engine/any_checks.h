@@ -6,9 +6,9 @@
 #include <optional>
 #include <string_view>
 
-#include "stampede/core/internal/judged.h"
-#include "stampede/core/progress.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/sim/engine/any_world.h"
 #include "stampede/sim/run_totals.h"
 

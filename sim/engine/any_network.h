@@ -7,7 +7,7 @@
 // Then all its messages in flight are lost, in both directions, and the next message opens a new
 // connection. A crash loses the messages on their way to the node. Messages that the node had sent
 // still arrive, before those of its next incarnation. A protocol can ask to be told of both:
-// ConnectionBroke in core/network.h.
+// ConnectionBroke in core/contract/network.h.
 //
 // An object store is called over HTTP, where each attempt of a call has its own connection. So on
 // its links, messages overtake each other and are lost one by one, even in an ordered network.
@@ -24,8 +24,8 @@
 #include "absl/base/attributes.h"
 #include "stampede/core/groups/layout.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/engine/connections.h"
 #include "stampede/sim/engine/event_queue.h"

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/sim/caveat_kind.h"
 
 namespace stampede {

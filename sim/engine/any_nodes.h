@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "stampede/core/connectivity.h"
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/sim/byzantine/liar.h"
 #include "stampede/sim/engine/any_network.h"
 #include "stampede/sim/engine/any_workload.h"
@@ -107,7 +107,7 @@ class AnyNodes {
   // decides which parts of writes to a file system survive.
   virtual void Crash(std::size_t slot, DiskLoss loss, std::size_t unsynced, std::uint64_t key) = 0;
 
-  // --- What the protocol promises: core/progress.h and core/protocol.h.
+  // --- What the protocol promises: core/contract/progress.h and core/protocol.h.
   bool WithinFaultModel(const ReplicaLosses& losses) const {
     return WithinFaultModel(losses, reports());
   }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "stampede/core/liveness_bound.h"
+#include "stampede/core/contract/liveness_bound.h"
 
 namespace stampede {
 namespace {

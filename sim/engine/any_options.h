@@ -9,7 +9,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/cluster.h"
+#include "stampede/core/contract/cluster.h"
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/run_options.h"
 

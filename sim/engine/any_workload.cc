@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/step_rules.h"
+#include "stampede/core/contract/step_rules.h"
 #include "stampede/core/keyed_random.h"
 
 namespace stampede {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/input.h"
-#include "stampede/core/time.h"
+#include "stampede/core/contract/input.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/command.h"
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/run_options.h"

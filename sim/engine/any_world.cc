@@ -6,9 +6,9 @@
 #include <tuple>
 #include <utility>
 
-#include "stampede/core/check.h"
-#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/crash_rules.h"
 #include "stampede/sim/names.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_state.h"
 #include "stampede/sim/run_options.h"
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/fatal_kind.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/faults.h"
 #include "stampede/sim/node_slots.h"
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

@@ -12,9 +12,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/faults/hits.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/engine/protocol_facts.h"
 #include "stampede/sim/faults/crash_gaps.h"
 #include "stampede/sim/faults/decisions.h"

@@ -5,8 +5,8 @@
 
 #include <cstddef>
 
-#include "stampede/core/disk_faults.h"
-#include "stampede/core/internal/step_rules.h"  // IWYU pragma: export
+#include "stampede/core/contract/disk_faults.h"
+#include "stampede/core/contract/step_rules.h"  // IWYU pragma: export
 #include "stampede/core/protocol.h"
 
 namespace stampede::internal {

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "stampede/core/input.h"
-#include "stampede/core/time.h"
+#include "stampede/core/contract/input.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/engine/turn.h"
 
 namespace stampede {

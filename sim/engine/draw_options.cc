@@ -8,8 +8,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/progress.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/traits_of_runs.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/engine/type_numbers.h"
 
 namespace stampede {

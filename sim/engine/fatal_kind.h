@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 
 namespace stampede::internal {
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <string_view>
 
-#include "stampede/core/disk_faults.h"
-#include "stampede/core/network.h"
+#include "stampede/core/contract/disk_faults.h"
+#include "stampede/core/contract/network.h"
 #include "stampede/core/protocol.h"
 #include "stampede/sim/names.h"
 

@@ -11,8 +11,8 @@
 #include <span>
 #include <vector>
 
-#include "stampede/core/node_id.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/engine/turn.h"
 #include "stampede/sim/node_slots.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/liveness_bound.h"
+#include "stampede/core/contract/liveness_bound.h"
 #include "stampede/sim/names.h"
 
 namespace stampede::internal {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/engine/clocks.h"
 #include "stampede/sim/engine/event_queue.h"
 #include "stampede/sim/names.h"

@@ -9,10 +9,10 @@
 
 #include "stampede/core/effects.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/core/replica_summary.h"
-#include "stampede/core/run_position.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/fault_kinds.h"

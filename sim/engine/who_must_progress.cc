@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/sim/caveat_kind.h"
 
 namespace stampede {

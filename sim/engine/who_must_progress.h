@@ -3,7 +3,7 @@
 #define STAMPEDE_SIM_ENGINE_WHO_MUST_PROGRESS_H_
 
 #include "stampede/core/connectivity.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/engine/any_nodes.h"
 #include "stampede/sim/faults/fault_state.h"
 #include "stampede/sim/run_notes.h"

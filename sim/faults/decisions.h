@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/disk_faults.h"  // IWYU pragma: export
+#include "stampede/core/contract/disk_faults.h"  // IWYU pragma: export
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

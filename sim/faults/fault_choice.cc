@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/suggest.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {

@@ -11,7 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "stampede/core/clock_bounds.h"
+#include "stampede/core/contract/clock_bounds.h"
 #include "stampede/core/fields.h"
 #include "stampede/sim/faults/fault_kinds.h"
 

@@ -9,7 +9,7 @@
 
 #include "stampede/core/enum_names.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_table.h"
 #include "stampede/sim/faults/faults.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/faults.h"
 
 namespace stampede {

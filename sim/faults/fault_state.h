@@ -11,7 +11,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/stalls.h"
 #include "stampede/sim/node_slots.h"
 

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/sim/faults/faults.h"
 
 namespace stampede {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "stampede/core/contract/unlisted_member.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {

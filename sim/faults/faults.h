@@ -18,8 +18,8 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_state.h"
 #include "stampede/sim/faults/patterns.h"
 #include "stampede/sim/node_slots.h"

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 namespace {

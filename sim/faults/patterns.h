@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/node_slots.h"
 

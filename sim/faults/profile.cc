@@ -1,6 +1,6 @@
 #include "stampede/sim/faults/profile.h"
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 

@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_choice.h"
 #include "stampede/sim/run_options.h"
 

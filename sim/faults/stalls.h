@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

@@ -13,8 +13,8 @@
 
 #include <cstdint>
 
-#include "stampede/core/reports/guarantees.h"
-#include "stampede/core/time.h"
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

@@ -10,9 +10,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "stampede/core/node_id.h"
-#include "stampede/core/reports/guarantees.h"
-#include "stampede/core/time.h"
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 
 namespace stampede {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
 #include "stampede/core/show.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/any_checks.h"
 #include "stampede/sim/engine/any_world.h"

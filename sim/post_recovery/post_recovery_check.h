@@ -12,9 +12,9 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/internal/judged.h"
-#include "stampede/core/reports/guarantees.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/guarantees.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/sim/run_notes.h"
 #include "stampede/sim/run_options.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/network.h"
+#include "stampede/core/contract/network.h"
 #include "stampede/sim/engine/any_network.h"
 
 namespace stampede {

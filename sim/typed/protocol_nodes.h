@@ -12,13 +12,13 @@
 #include <variant>
 #include <vector>
 
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/faults/hits.h"
-#include "stampede/core/internal/visit.h"
 #include "stampede/core/observation.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/visit.h"
 #include "stampede/core/wire/older.h"
 #include "stampede/sim/byzantine/steps.h"
 #include "stampede/sim/engine/any_nodes.h"

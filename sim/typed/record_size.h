@@ -10,8 +10,8 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/kinds.h"
-#include "stampede/core/internal/visit.h"
+#include "stampede/core/values/kinds.h"
+#include "stampede/core/values/visit.h"
 
 namespace stampede::internal {
 

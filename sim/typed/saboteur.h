@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/sabotage.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/sabotage.h"
 #include "stampede/core/show.h"
 #include "stampede/sim/typed/spoil.h"
 #include "stampede/sim/typed/workload.h"

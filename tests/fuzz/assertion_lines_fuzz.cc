@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "stampede/binaries/assertions.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "tests/fuzz/fuzz_input.h"
 
 bool stampede::ReadFuzzInput(std::string_view text) {

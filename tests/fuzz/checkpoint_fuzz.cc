@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/explore/explore.h"
 #include "tests/fuzz/fuzz_input.h"
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "stampede/binaries/cluster_file.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "tests/fuzz/fuzz_input.h"
 
 bool stampede::ReadFuzzInput(std::string_view text) {

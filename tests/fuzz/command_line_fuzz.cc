@@ -10,7 +10,7 @@
 
 #include "spdlog/spdlog.h"
 #include "stampede/cli/internal/commands.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/protocols/abd_driver.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "tests/fuzz/fuzz_input.h"

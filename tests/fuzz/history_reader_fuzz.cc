@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/histories/consistency.h"
 #include "stampede/histories/history_check.h"
 #include "stampede/histories/history_reader.h"

@@ -2,8 +2,8 @@
 // that is written as it was read, and that sums with others.
 #include <string_view>
 
-#include "stampede/core/check.h"
-#include "stampede/core/json.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/corpus.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/folder/hunt_state.h"

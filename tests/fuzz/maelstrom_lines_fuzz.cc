@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/maelstrom/services.h"
 #include "stampede/maelstrom/wire.h"
 #include "tests/fuzz/fuzz_input.h"

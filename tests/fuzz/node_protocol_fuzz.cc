@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/external/reader.h"
 #include "tests/fuzz/fuzz_input.h"
 

@@ -1,7 +1,7 @@
 // Fuzzes the reader of profiles: whatever the bytes, a message or a profile whose faults hold.
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/hunt/runs/profiles.h"
 #include "tests/fuzz/fuzz_input.h"
 

@@ -4,7 +4,7 @@
 #include <sys/mman.h>
 #include <vector>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/kernel/tasks/elf_file.h"
 #include "tests/fuzz/fuzz_input.h"
 

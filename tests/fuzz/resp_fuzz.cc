@@ -2,7 +2,7 @@
 #include <string_view>
 
 #include "examples/cluster/resp.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "tests/fuzz/fuzz_input.h"
 
 bool stampede::ReadFuzzInput(std::string_view text) {

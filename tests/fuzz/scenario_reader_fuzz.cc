@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/scenarios/scenario.h"
 #include "tests/fuzz/fuzz_input.h"
 #include "tests/fuzz/words_of_protocol.h"

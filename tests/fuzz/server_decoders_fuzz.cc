@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/check.h"
 #include "stampede/core/kv/accumulator.h"
 #include "stampede/core/kv/store.h"
+#include "stampede/core/process/check.h"
 #include "stampede/core/raft/raft.h"
 #include "stampede/core/vsr/vsr.h"
 #include "stampede/core/wire/frame.h"

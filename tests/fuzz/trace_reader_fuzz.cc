@@ -1,7 +1,7 @@
 // Fuzzes the reader of traces: whatever the bytes, a message or a trace.
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/replay/trace.h"
 #include "tests/fuzz/fuzz_input.h"
 #include "tests/fuzz/words_of_protocol.h"

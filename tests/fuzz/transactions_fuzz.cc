@@ -2,7 +2,7 @@
 // verdicts in which a stronger level allows no more than a weaker one.
 #include <string_view>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/isolation/checker.h"
 #include "stampede/isolation/reader.h"
 #include "tests/fuzz/fuzz_input.h"

@@ -10,7 +10,7 @@
 
 #include "benchmark/benchmark.h"
 #include "stampede/core/kv/accumulator.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/invariants/linearizability/linearizability.h"
 
 namespace {

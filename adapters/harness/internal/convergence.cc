@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/liveness_bound.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/liveness_bound.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/core/show.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede::harness {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede::harness {
 namespace {

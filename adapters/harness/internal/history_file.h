@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/harness/workload.h"
 
 namespace stampede::harness {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "stampede/core/internal/caveats.h"
+#include "stampede/core/process/caveats.h"
 #include "stampede/harness/workload.h"
 
 namespace stampede::harness {

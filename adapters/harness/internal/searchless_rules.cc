@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/harness/internal/growing_set.h"
 #include "stampede/harness/internal/rule.h"
 #include "stampede/histories/models/direct_rules.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/hosted/file_system_kind.h"
 #include "stampede/hosted/internal/journal.h"
 

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/ref.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/ref.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/file.h"
 #include "stampede/hosted/file_system_kind.h"
 #include "stampede/hosted/internal/crash.h"
@@ -33,7 +33,7 @@ class Disk {
 
   const Files& files() const;
   const Journal& journal() const { return journal_; }
-  // Applies a crash to the journal; see kHasFiles in core/disk_faults.h.
+  // Applies a crash to the journal; see kHasFiles in core/contract/disk_faults.h.
   void KeepParts(const Disk& synced, const Disk& latest, DiskLoss loss, std::uint64_t key);
   // Of the crash that has left this disk, if one has: what it lost and kept, as lines.
   std::vector<std::string> TellCrash() const;

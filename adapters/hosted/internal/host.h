@@ -15,7 +15,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/effects.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/heap.h"
 #include "stampede/hosted/internal/disk.h"

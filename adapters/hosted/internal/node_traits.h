@@ -15,13 +15,13 @@
 #include <utility>
 #include <variant>
 
+#include "stampede/core/contract/input.h"
 #include "stampede/core/enum_names.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/input.h"
-#include "stampede/core/internal/value_writer.h"
-#include "stampede/core/node_id.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/replica_summary.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/node_members.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/fault_hits.h"
 
 namespace stampede::hosted::internal {
 

@@ -13,10 +13,10 @@
 #include <tuple>
 #include <vector>
 
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hosted/internal/segment.h"
 #include "stampede/hosted/stream_state.h"
 

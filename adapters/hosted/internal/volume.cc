@@ -4,7 +4,7 @@
 #include <iterator>
 #include <sys/stat.h>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/hosted/env.h"
 #include "stampede/hosted/internal/host.h"
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/disk_faults.h"
+#include "stampede/core/contract/disk_faults.h"
 #include "stampede/hosted/internal/journal.h"
 
 namespace stampede::hosted {

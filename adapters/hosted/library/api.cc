@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/hosted/library/library_node.h"
 #include "stampede/hosted/real_world.h"
 

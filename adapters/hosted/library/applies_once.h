@@ -7,7 +7,7 @@
 #include <string>
 
 #include "absl/container/flat_hash_map.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/invariants/invariant.h"
 
 namespace stampede::hosted::internal {

@@ -12,7 +12,7 @@
 #include <tuple>
 #include <utility>
 
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hosted/hosted.h"
 #include "stampede/hosted/library/answers.h"
 #include "stampede/hosted/library/applies_once.h"

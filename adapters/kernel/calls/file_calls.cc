@@ -13,8 +13,8 @@
 #include <unistd.h>
 #include <utime.h>
 
-#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/kernel/calls/call_table.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/disk/paths.h"

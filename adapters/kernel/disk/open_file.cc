@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unistd.h>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/kernel/disk/paths.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"

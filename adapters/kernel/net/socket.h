@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 #include "stampede/kernel/description.h"
 
 namespace stampede::kernel {

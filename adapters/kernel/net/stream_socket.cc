@@ -4,7 +4,7 @@
 #include <memory>
 #include <netinet/tcp.h>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/kernel/process.h"
 
 namespace stampede::kernel {

@@ -8,9 +8,9 @@
 #include <sys/wait.h>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/socket.h"

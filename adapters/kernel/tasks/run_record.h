@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/line_kind.h"
 #include "stampede/sim/run_notes.h"

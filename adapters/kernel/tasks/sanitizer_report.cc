@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 
 namespace stampede::kernel {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <unistd.h>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/sim/line_kind.h"
 

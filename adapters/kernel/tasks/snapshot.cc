@@ -6,7 +6,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 
 namespace stampede::kernel {
 

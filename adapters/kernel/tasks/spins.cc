@@ -5,7 +5,7 @@
 #include <bit>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/machine.h"

@@ -4,8 +4,8 @@
 #include <bit>
 #include <numeric>
 
-#include "stampede/core/internal/faults/hits.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/kernel/tasks/dispatch.h"
 
 namespace stampede::kernel {

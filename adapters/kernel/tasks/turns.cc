@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"

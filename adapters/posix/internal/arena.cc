@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 #include <utility>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/posix/internal/kernel_names.h"
 
 namespace stampede::posix::internal {

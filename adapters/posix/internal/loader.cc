@@ -8,8 +8,8 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/core/check.h"
-#include "stampede/core/internal/caveats.h"
+#include "stampede/core/process/caveats.h"
+#include "stampede/core/process/check.h"
 #include "stampede/hosted/real_world.h"
 
 namespace stampede::posix::internal {

@@ -10,7 +10,7 @@
 #include <variant>
 
 #include "stampede/core/effects.h"
-#include "stampede/core/payload.h"
+#include "stampede/core/values/payload.h"
 #include "stampede/posix/client.h"
 
 namespace stampede::posix::internal {

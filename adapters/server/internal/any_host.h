@@ -13,7 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "stampede/core/effects.h"
-#include "stampede/core/settings/setting_info.h"
+#include "stampede/core/text/setting_info.h"
 #include "stampede/core/versions.h"
 #include "stampede/core/wire/record.h"
 #include "stampede/core/wire/schema.h"

@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/check.h"
 #include "stampede/core/disk.h"
-#include "stampede/core/internal/same_bits.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/values/same_bits.h"
 #include "stampede/core/wire/wire.h"
 
 namespace stampede::internal {

@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 
 namespace stampede::internal {
 

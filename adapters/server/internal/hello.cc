@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/same_cluster.h"
 #include "stampede/node/options.h"

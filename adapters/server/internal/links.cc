@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/node/listen.h"
 

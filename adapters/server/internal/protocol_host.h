@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/suggest.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/settings/setting_text.h"
 #include "stampede/core/show.h"
+#include "stampede/core/text/setting_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/core/wire/older.h"
 #include "stampede/node/internal/any_host.h"
 #include "stampede/node/internal/disk_change.h"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "stampede/core/node_id.h"
+#include "stampede/core/values/node_id.h"
 
 namespace stampede::internal {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/step_rules.h"
+#include "stampede/core/contract/step_rules.h"
 
 namespace stampede::internal {
 namespace {

@@ -1,5 +1,5 @@
 // Takes the steps of a process's nodes, and lets their effects leave by the rules of the World
-// (core/internal/step_rules.h). It waits for nothing: the server calls it when something is due.
+// (core/contract/step_rules.h). It waits for nothing: the server calls it when something is due.
 #ifndef STAMPEDE_NODE_INTERNAL_STEPS_H_
 #define STAMPEDE_NODE_INTERNAL_STEPS_H_
 

@@ -9,8 +9,8 @@
 #include "absl/strings/str_join.h"
 #include "stampede/cli/internal/help.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/replay/compression.h"
 
 namespace stampede {

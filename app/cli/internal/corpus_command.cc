@@ -6,7 +6,7 @@
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/corpus.h"
 
 namespace stampede {

@@ -9,7 +9,7 @@
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/files/files.h"

@@ -12,7 +12,7 @@
 #include "stampede/cli/internal/maelstrom_options.h"
 #include "stampede/cli/internal/progress.h"
 #include "stampede/cli/internal/sabotage_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/process/usable_machine.h"

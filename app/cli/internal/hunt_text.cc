@@ -9,7 +9,7 @@
 #include "absl/strings/strip.h"
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/inputs.h"
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/internal/summary_formats.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"

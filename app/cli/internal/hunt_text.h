@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "stampede/cli/internal/text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/hunt/folder/summary.h"
 #include "stampede/hunt/runs/hunt.h"

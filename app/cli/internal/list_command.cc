@@ -4,8 +4,8 @@
 
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/enum_names.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/histories/model_description.h"
 #include "stampede/histories/shipped_types.h"
 #include "stampede/sim/adversaries/strategy.h"

@@ -8,7 +8,7 @@
 #include "spdlog/sinks/stdout_color_sinks.h"
 #include "spdlog/spdlog.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede {
 namespace {

@@ -6,7 +6,7 @@
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/runs/demands.h"
 

@@ -15,7 +15,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "stampede/cli/internal/commands.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/process/helpers.h"
 

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "editline/readline.h"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 
 namespace stampede {
 namespace {

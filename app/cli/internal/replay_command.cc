@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_replace.h"
 #include "stampede/cli/internal/inputs.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
-#include "stampede/core/internal/inherited_state.h"
+#include "stampede/core/process/inherited_state.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/files.h"

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/plain_text.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/plain_text.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/histories/read/call_rows.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/elements.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "stampede/core/enum_names.h"
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/skipped_columns.h"
 #include "stampede/histories/read/defaults.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/plain_text.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/plain_text.h"
 #include "stampede/histories/models/own_calls.h"
 #include "stampede/histories/read/history_builder.h"
 

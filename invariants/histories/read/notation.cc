@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/number_text.h"
-#include "stampede/core/internal/plain_text.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/number_text.h"
+#include "stampede/core/text/plain_text.h"
 
 namespace stampede {
 

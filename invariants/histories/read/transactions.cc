@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/histories/read/history_builder.h"
 
 namespace stampede {

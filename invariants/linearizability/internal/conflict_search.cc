@@ -8,7 +8,7 @@
 #include <span>
 #include <utility>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/invariants/linearizability/internal/offline_models.h"
 #include "stampede/invariants/linearizability/internal/offline_search.h"
 #include "stampede/invariants/linearizability/internal/unique_register.h"

@@ -6,7 +6,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 
 namespace stampede::linearizability {
 

@@ -10,8 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/number_text.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::report {

@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/time_text.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/same_finding.h"

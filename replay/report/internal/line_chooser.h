@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/sim/line_kind.h"
 #include "stampede/sim/run_control.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/replay/report/internal/change_text.h"
 #include "stampede/sim/run_control.h"
 

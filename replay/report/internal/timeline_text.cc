@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/replay/report/internal/timeline.h"
 
 namespace stampede::report {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/suggest.h"
 
 namespace stampede::internal {
 

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
-#include "stampede/core/check.h"
 #include "stampede/core/connectivity.h"
 #include "stampede/core/observation.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/explore/internal/death.h"
 #include "stampede/explore/internal/probe.h"
 #include "stampede/explore/internal/typed_nodes.h"

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/disk_faults.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/disk_faults.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/explore/internal/tables.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/node_slots.h"

@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-#include "stampede/core/internal/step_rules.h"
+#include "stampede/core/contract/step_rules.h"
 #include "stampede/core/parts/part_names.h"
 #include "stampede/explore/internal/memories.h"
 #include "stampede/invariants/invariants_of.h"

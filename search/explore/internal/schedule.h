@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "stampede/core/violation.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/explore/internal/nodes.h"
 #include "stampede/scenarios/scenario.h"
 

@@ -5,7 +5,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/inlined_vector.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/explore/internal/limits.h"
 #include "stampede/explore/internal/networks.h"
 #include "stampede/explore/internal/search.h"

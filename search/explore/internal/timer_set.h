@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "stampede/core/contract/timer.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/timer.h"
 #include "stampede/explore/internal/tables.h"
 
 namespace stampede::internal {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/value_reader.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/show.h"
+#include "stampede/core/values/value_reader.h"
 #include "stampede/explore/internal/memories.h"
 #include "stampede/explore/internal/nodes.h"
 #include "stampede/explore/internal/part_memories.h"

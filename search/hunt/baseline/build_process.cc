@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/process/system_process.h"

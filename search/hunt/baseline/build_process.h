@@ -14,7 +14,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 #include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
 

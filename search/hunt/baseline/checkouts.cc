@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/hunt/files/files.h"
 
 namespace stampede::internal {

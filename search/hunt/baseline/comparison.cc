@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/replay/shrink/shrink.h"
 #include "stampede/scenarios/condition.h"
 #include "stampede/sim/traits_of_runs.h"

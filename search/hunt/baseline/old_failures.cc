@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/findings/shrinker.h"
 
 namespace stampede::internal {

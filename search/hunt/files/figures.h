@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "stampede/core/internal/message_text.h"
+#include "stampede/core/text/message_text.h"
 
 namespace stampede {
 

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/plain_text.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/plain_text.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/replay/compression.h"
 

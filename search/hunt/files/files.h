@@ -8,13 +8,13 @@
 
 #include "absl/status/statusor.h"
 #include "nlohmann/json_fwd.hpp"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 
 namespace stampede {
 
 // Reads a whole file or pipe; "-" means standard input. Decompresses gzip and Zstandard, whatever
 // the file's name. Fails above 1 GiB, before or after decompression. Converts UTF-16 to UTF-8 and
-// line ends to LF (core/internal/plain_text.h).
+// line ends to LF (core/text/plain_text.h).
 absl::StatusOr<std::string> ReadFile(const std::string& path);
 // Like ReadFile(), but keeps the encoding and the line ends.
 absl::StatusOr<std::string> ReadBytes(const std::string& path);

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 
 namespace stampede {
 

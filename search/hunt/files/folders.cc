@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <vector>
 
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 
 namespace stampede::internal {
 namespace {

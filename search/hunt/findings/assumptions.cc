@@ -9,8 +9,8 @@
 #include <variant>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/shrink/scenario_faults.h"
 #include "stampede/sim/names.h"

@@ -5,10 +5,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/hunt/findings/finding_report.h"
 
 namespace stampede {

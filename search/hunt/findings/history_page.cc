@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/report/operations.h"
 #include "stampede/replay/report/page.h"
 #include "stampede/replay/report/report_of_run.h"

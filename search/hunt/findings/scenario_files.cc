@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "stampede/core/internal/suggest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/junit.h"

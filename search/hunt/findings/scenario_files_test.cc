@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/substitute.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"
 #include "tests/command.h"

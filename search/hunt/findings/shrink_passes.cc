@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/findings/other_runs.h"
 #include "stampede/hunt/findings/shrinker.h"
 #include "stampede/replay/readable.h"

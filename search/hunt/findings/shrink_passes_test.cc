@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/shrinker.h"
 #include "stampede/hunt/findings/without_defect.h"

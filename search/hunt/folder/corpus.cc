@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"

@@ -4,7 +4,7 @@
 #include <system_error>
 #include <utility>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/report/page.h"
 

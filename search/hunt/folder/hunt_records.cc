@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "stampede/core/hash.h"
-#include "stampede/core/internal/system_call.h"
+#include "stampede/core/process/system_call.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/upgrade.h"

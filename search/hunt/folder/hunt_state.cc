@@ -6,7 +6,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/upgrade.h"
 #include "stampede/sim/faults/struck_by.h"
 

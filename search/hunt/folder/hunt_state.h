@@ -12,7 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "nlohmann/json_fwd.hpp"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hunt/runs/hunt_summary.h"
 #include "stampede/hunt/runs/run_ranges.h"
 #include "stampede/replay/driver/protocol_driver.h"

@@ -10,8 +10,8 @@
 #include <unistd.h>
 #include <utility>
 
-#include "stampede/core/internal/system_call.h"
-#include "stampede/core/json.h"
+#include "stampede/core/process/system_call.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folder_lock.h"
 #include "stampede/hunt/files/folders.h"

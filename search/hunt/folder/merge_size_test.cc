@@ -9,7 +9,7 @@
 #include <string>
 #include <sys/resource.h>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "tests/command_process.h"
 

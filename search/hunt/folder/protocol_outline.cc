@@ -1,6 +1,6 @@
 #include "stampede/hunt/folder/protocol_outline.h"
 
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
 #include "stampede/sim/traits_of_runs.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <thread>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "tests/command_process.h"
 

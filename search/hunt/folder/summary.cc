@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/folder/upgrade.h"
 
 namespace stampede {

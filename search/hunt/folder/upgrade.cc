@@ -11,7 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/same_finding.h"

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/same_finding.h"
 
 namespace stampede::internal {

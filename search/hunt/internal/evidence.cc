@@ -8,9 +8,9 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "stampede/core/internal/judged.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/contract/judged.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/invariants/internal/leader_watch.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/junit.h"
 #include "stampede/hunt/folder/summary.h"
 #include "stampede/replay/internal/verdict.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/core/sabotage.h"
+#include "stampede/core/process/sabotage.h"
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/internal/verdict.h"

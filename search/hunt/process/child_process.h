@@ -17,12 +17,12 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/core/contract/violation.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/internal/system_call.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/run_position.h"
-#include "stampede/core/time.h"
-#include "stampede/core/violation.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/process/system_call.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hunt/process/shared_memory.h"
 
 namespace stampede {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/process/helpers.h"
 #include "stampede/hunt/process/shared_memory.h"
 

@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 #include <type_traits>
 
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 
 namespace stampede {
 

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <vector>
 
-#include "stampede/core/internal/system_call.h"  // IWYU pragma: export
+#include "stampede/core/process/system_call.h"  // IWYU pragma: export
 
 namespace stampede::internal {
 

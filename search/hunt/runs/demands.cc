@@ -5,8 +5,8 @@
 #include <set>
 
 #include "absl/strings/numbers.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
 #include "stampede/sim/faults/fault_kinds.h"

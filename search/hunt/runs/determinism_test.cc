@@ -17,7 +17,7 @@
 
 #include "absl/container/flat_hash_set.h"
 #include "stampede/cli/command_line.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/hunt/runs/second_process.h"
 #include "stampede/protocols/shipped.h"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/hunt/runs/determinism.h"
 #include "stampede/hunt/runs/run_ranges.h"
 #include "stampede/sim/adversaries/strategy.h"

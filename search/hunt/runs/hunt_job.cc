@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "stampede/core/check.h"
+#include "stampede/core/process/check.h"
 #include "stampede/sim/caveat_kind.h"
 
 namespace stampede::internal {

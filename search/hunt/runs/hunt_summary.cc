@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/sim/faults/fault_kinds.h"
 #include "stampede/sim/faults/faults.h"

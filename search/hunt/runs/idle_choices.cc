@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/internal/time_text.h"
-#include "stampede/core/progress.h"
+#include "stampede/core/contract/progress.h"
+#include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/driver/applicable_faults.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/traits_of_runs.h"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/processor_time.h"

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "stampede/core/internal/suggest.h"
+#include "stampede/core/text/suggest.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/scenarios/internal/fault_choice_json.h"
 

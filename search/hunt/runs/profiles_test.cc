@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "tests/paths.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 

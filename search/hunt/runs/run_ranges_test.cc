@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 #include <set>
 
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 namespace {

@@ -19,9 +19,9 @@
 
 #include "absl/hash/hash.h"
 #include "stampede/core/fingerprint.h"
-#include "stampede/core/internal/node_language.h"
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/process/line_counts.h"
 #include "stampede/hunt/process/system_process.h"
 

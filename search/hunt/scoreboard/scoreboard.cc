@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
-#include "stampede/core/json.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/scoreboard/scoreboard_comparison.h"
 #include "stampede/hunt/scoreboard/scoreboard_file.h"
 

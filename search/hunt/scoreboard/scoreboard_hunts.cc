@@ -8,8 +8,8 @@
 #include <poll.h>
 #include <utility>
 
-#include "stampede/core/json.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/process/shared_memory.h"

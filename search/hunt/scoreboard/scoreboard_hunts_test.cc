@@ -9,8 +9,8 @@
 #include <unistd.h>
 #include <vector>
 
-#include "stampede/core/check.h"
-#include "stampede/core/run_position.h"
+#include "stampede/core/process/check.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/hunt/runs/hunt.h"
 
 namespace stampede {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "stampede/core/internal/faults/hits.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
 

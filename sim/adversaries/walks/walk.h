@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/core/node_id.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/node_id.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/adversaries/crash_points.h"
 #include "stampede/sim/adversaries/swarm_plan.h"

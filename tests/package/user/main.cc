@@ -3,9 +3,9 @@
 #include <cstdio>
 #include <variant>
 
-#include "core/time.h"
+#include "core/values/time.h"
 #include "stampede/core/protocol.h"
-#include "stampede/core/time.h"
+#include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/world.h"
 

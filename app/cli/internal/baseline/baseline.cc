@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/baseline/builds.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/internal/node_language.h"
+#include "stampede/core/text/node_language.h"
 #include "stampede/hunt/baseline/checkouts.h"
 #include "stampede/hunt/baseline/old_failures.h"
 #include "stampede/replay/internal/json_difference.h"

@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/cli/internal/commands.h"
 #include "stampede/cli/internal/in_child.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/baseline/baseline_hunt.h"
 #include "stampede/replay/regression/regression.h"
 

@@ -9,7 +9,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "stampede/core/internal/plain_text.h"
+#include "stampede/core/text/plain_text.h"
 #include "stampede/histories/ask/column_names.h"
 #include "stampede/histories/ask/survey.h"
 #include "stampede/hunt/files/files.h"

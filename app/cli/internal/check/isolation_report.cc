@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "stampede/core/internal/message_text.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/hunt/files/figures.h"
 #include "stampede/replay/report/markup.h"
 

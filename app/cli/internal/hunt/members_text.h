@@ -7,7 +7,7 @@
 #include <string>
 
 #include "stampede/core/contract/table.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 
 namespace stampede {
 

@@ -13,7 +13,7 @@
 #include "stampede/cli/internal/hunt_text.h"
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/cli/internal/progress.h"
-#include "stampede/core/json.h"
+#include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/findings/finding_report.h"

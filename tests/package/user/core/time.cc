@@ -1,4 +1,4 @@
-#include "core/time.h"
+#include "core/values/time.h"
 
 int HoursOfADay() {
   return 24;

@@ -1,0 +1,62 @@
+// Splits JSON into parts without building a tree. The parts stay as they were written, so no number
+// is rounded, and each has its place in the text. Link stampede::json.
+#ifndef STAMPEDE_CORE_TEXT_JSON_SCANNER_H_
+#define STAMPEDE_CORE_TEXT_JSON_SCANNER_H_
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace stampede {
+
+// Reads one text from left to right. After an error every function returns false or "".
+class JsonScanner {
+ public:
+  // Traces hold the values of nodes a few levels down, and their reader stops at 64.
+  static constexpr int kDeepest = 48;
+
+  explicit JsonScanner(std::string_view text, int deepest = kDeepest, bool comments = false)
+      : text_(text), deepest_(deepest), comments_(comments) {}
+
+  // The text from the next key or value on.
+  std::string_view Rest();
+  // Goes into a list ('[') or an object ('{'). Returns whether it has a first part.
+  bool Enter(char opener);
+  // After a part: returns whether another follows, or else leaves the list or object.
+  bool Next(char opener);
+  // The next key of an object, with its quotes.
+  std::string_view Key();
+  // The whole of the next value.
+  std::string_view Value();
+  // Returns whether the text has ended without an error.
+  bool End();
+
+  bool ok() const { return expected_.empty(); }
+  // "expected a value at byte 7". REQUIRES: !ok().
+  std::string Error() const;
+
+ private:
+  void SkipValue(int depth);
+  void SkipString();
+  void SkipNumber();
+  void SkipDigits();
+  void SkipSpace();
+  void SkipSpaceAndComments();
+  template <class Fits>
+  void SkipWhile(Fits fits);
+  bool Take(char letter);
+  bool Fail(std::string_view expected);
+
+  std::string_view text_;
+  int deepest_;
+  bool comments_;
+  std::size_t at_ = 0;
+  std::string expected_;
+};
+
+// The content of a string that a JsonScanner has returned.
+std::string Unquoted(std::string_view string);
+
+}  // namespace stampede
+
+#endif  // STAMPEDE_CORE_TEXT_JSON_SCANNER_H_
