@@ -10,7 +10,7 @@
 #include "stampede/core/protocol.h"
 #include "stampede/invariants/invariant_set.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/sim/run.h"
 
 namespace stampede {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "stampede/hunt/runs/profiles.h"
-#include "stampede/replay/shrink/scenario_faults.h"
-#include "stampede/replay/shrink/shrink_guard.h"
+#include "stampede/replay/shrink/guard.h"
+#include "stampede/replay/shrink/reduce/scenario_faults.h"
 #include "stampede/scenarios/internal/step_effects.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
 #include "stampede/sim/engine/any_network.h"

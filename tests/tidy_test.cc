@@ -133,7 +133,7 @@ const std::map<std::string, std::set<std::string>>& MayInclude() {
       {"harness", {"core", "invariants", "histories", "isolation", "harness"}},
       {"hosted", {"core", "invariants", "harness", "hosted"}},
       // Its tasks/ write the notes of a run, and only the command links them.
-      {"kernel", {"core", "sim", "hunt", "hosted", "kernel"}},
+      {"kernel", {"core", "sim", "replay", "hosted", "kernel"}},
       {"posix", {"core", "invariants", "harness", "hosted", "kernel", "posix"}},
       {"histories", {"core", "invariants", "histories"}},
       {"isolation", {"core", "invariants", "histories", "isolation"}},
@@ -288,8 +288,7 @@ Complaints ForbiddenIncludes(const File& file) {
 // A folder of hunt/ includes only itself and those before it. The files of hunt/ itself join them.
 Complaints ArrowsBackUp(const File& file) {
   static constexpr std::string_view kLayers[] = {
-      "hunt/files/",  "hunt/process/",    "hunt/runs/", "hunt/findings/",
-      "hunt/folder/", "hunt/scoreboard/", "hunt/"};
+      "hunt/files/", "hunt/runs/", "hunt/findings/", "hunt/folder/", "hunt/scoreboard/", "hunt/"};
   const auto layer = [](std::string_view path) {
     return std::ranges::find_if(kLayers, [&](auto folder) { return path.starts_with(folder); });
   };
@@ -627,7 +626,7 @@ TEST(ForbiddenIncludes, Fires) {
   EXPECT_EQ(count("replay/x.h", "stampede/cli/text.h"), 1);
   EXPECT_EQ(count("replay/x.h", "stampede/hunt/runs/hunt.h"), 1);
   EXPECT_EQ(count("hunt/x.h", "stampede/cli/command_line.h"), 1);
-  EXPECT_EQ(count("hunt/x.h", "stampede/replay/shrink/shrink.h"), 0);
+  EXPECT_EQ(count("hunt/x.h", "stampede/replay/shrink/reduce/step_reducer.h"), 0);
   EXPECT_EQ(count("core/x.h", "../sim/world.h"), 1);
   EXPECT_EQ(count("core/x.h", "time.h"), 1);
   EXPECT_EQ(count("core/x.h", "core/values/time.h"), 1);
@@ -638,7 +637,7 @@ TEST(ForbiddenIncludes, Fires) {
 
 TEST(RulesOfFolders, Fire) {
   const std::string text = "#include \"stampede/hunt/runs/hunt.h\"\n";
-  EXPECT_THAT(ArrowsBackUp({"hunt/process/a.cc", text}), SizeIs(1));
+  EXPECT_THAT(ArrowsBackUp({"hunt/files/a.cc", text}), SizeIs(1));
   EXPECT_THAT(ArrowsBackUp({"hunt/folder/a.cc", text}), IsEmpty());
   EXPECT_THAT(CrowdedFolders(std::vector<File>(51, {"sim/a.h", ""})), SizeIs(1));
   EXPECT_THAT(CrowdedFolders(std::vector<File>(50, {"sim/a.h", ""})), IsEmpty());

@@ -6,8 +6,8 @@
 
 #include "stampede/binaries/node.h"
 #include "stampede/core/process/run_position.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/kernel/tasks/snapshot.h"
+#include "stampede/replay/process/child_process.h"
 #include "stampede/sim/typed/protocol_options.h"
 
 namespace stampede::binaries {

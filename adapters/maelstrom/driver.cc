@@ -11,12 +11,12 @@
 #include "stampede/binaries/shrink_plan.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/message_text.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/maelstrom/availability.h"
 #include "stampede/maelstrom/options.h"
 #include "stampede/maelstrom/protocol.h"
 #include "stampede/replay/driver/define_checks.h"
 #include "stampede/replay/driver/define_driver.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede {
 

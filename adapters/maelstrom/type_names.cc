@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "stampede/hunt/process/shared_memory.h"
+#include "stampede/replay/process/shared_memory.h"
 
 namespace stampede::maelstrom {
 namespace {

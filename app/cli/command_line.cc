@@ -24,7 +24,7 @@
 #include "stampede/cli/internal/text.h"
 #include "stampede/core/process/inherited_state.h"
 #include "stampede/core/text/node_language.h"
-#include "stampede/hunt/process/debuggers.h"
+#include "stampede/replay/process/debuggers.h"
 
 namespace stampede {
 namespace {

@@ -14,10 +14,10 @@
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/idle_choices.h"
 #include "stampede/hunt/runs/second_process.h"
+#include "stampede/replay/process/usable_machine.h"
 
 namespace stampede {
 namespace {

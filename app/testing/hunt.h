@@ -16,11 +16,11 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/hunt/findings/finding_report.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/runs/determinism.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
 #include "stampede/replay/run_difference.h"
 #include "stampede/sim/run_totals.h"
 

@@ -13,8 +13,8 @@
 #include "absl/strings/str_split.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
-#include "stampede/replay/shrink/aimed_plans.h"
-#include "stampede/replay/shrink/scenario_edits.h"
+#include "stampede/replay/shrink/reduce/scenario_edits.h"
+#include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/sim/faults/stalls.h"
 

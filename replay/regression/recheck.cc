@@ -24,9 +24,9 @@
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/replay/shrink/aimed_plans.h"
-#include "stampede/replay/shrink/scenario_edits.h"
-#include "stampede/replay/shrink/scenario_faults.h"
+#include "stampede/replay/shrink/reduce/scenario_edits.h"
+#include "stampede/replay/shrink/reduce/scenario_faults.h"
+#include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/traits_of_runs.h"
 

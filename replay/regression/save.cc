@@ -11,7 +11,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/replay/shrink/scenario_edits.h"
+#include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/scenarios/scenario_driver.h"
 #include "stampede/sim/traits_of_runs.h"
 

@@ -14,7 +14,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/scenario_recorder.h"
-#include "stampede/replay/shrink/shrink_guard.h"
+#include "stampede/replay/shrink/guard.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/traits_of_runs.h"
 

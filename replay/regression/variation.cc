@@ -6,7 +6,7 @@
 
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
-#include "stampede/replay/shrink/scenario_edits.h"
+#include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/scenarios/scenario_driver.h"
 #include "stampede/sim/traits_of_runs.h"
 

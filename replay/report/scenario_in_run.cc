@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "stampede/replay/report/plain_words.h"
-#include "stampede/replay/shrink/scenario_faults.h"
+#include "stampede/replay/shrink/reduce/scenario_faults.h"
 
 namespace stampede::report {
 namespace {

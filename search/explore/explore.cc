@@ -24,7 +24,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/sim/adversaries/adversary.h"
 
 namespace stampede {

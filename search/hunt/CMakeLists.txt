@@ -11,54 +11,42 @@ configure_file(runs/shipped_profiles.cc.in ${CMAKE_CURRENT_BINARY_DIR}/shipped_p
 
 stampede_library(hunt
   HEADERS
-    executor.h finding_groups.h
-    baseline/build_pair.h baseline/build_process.h baseline/comparison.h baseline/old_failures.h
-    baseline/baseline_hunt.h baseline/checkouts.h baseline/failure_rates.h
-    files/figures.h files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h
-    files/output_file.h files/text_style.h
-    findings/finding_page.h findings/finding_report.h findings/history_page.h findings/last_events.h
-    findings/assumptions.h findings/other_runs.h findings/overview.h findings/reading_cost.h
-    findings/scenario_files.h findings/shrink_budget.h findings/shrink_within.h
-    findings/ineffective_steps.h findings/shrinker.h findings/without_defect.h
-    folder/corpus.h folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h
-    folder/hunt_records.h folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h
-    folder/summary.h folder/upgrade.h internal/evidence.h internal/sabotage_audit.h internal/summary_formats.h
-    process/child_process.h process/helpers.h process/machine.h process/processor_time.h process/run_executor.h
-    process/handover.h process/limits.h process/line_counts.h
-    process/debuggers.h process/scenario_in_child.h process/shared_memory.h process/system_process.h process/usable_machine.h
-    runs/demands.h runs/determinism.h runs/hunt.h runs/hunt_job.h runs/hunt_summary.h runs/idle_choices.h
-    runs/process_hunt.h runs/profiles.h runs/run_ranges.h runs/second_opinion.h runs/second_process.h
-    scoreboard/scoreboard.h scoreboard/scoreboard_comparison.h scoreboard/scoreboard_file.h
-    scoreboard/scoreboard_hunts.h
+    executor.h finding_groups.h baseline/baseline_hunt.h baseline/build_pair.h baseline/build_process.h
+    baseline/checkouts.h baseline/comparison.h baseline/failure_rates.h baseline/old_failures.h files/figures.h
+    files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h files/output_file.h
+    files/text_style.h findings/assumptions.h findings/finding_page.h findings/finding_report.h
+    findings/history_page.h findings/ineffective_steps.h findings/last_events.h findings/overview.h
+    findings/scenario_files.h findings/shrink_within.h findings/without_defect.h folder/corpus.h
+    folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h folder/hunt_records.h
+    folder/hunt_state.h folder/merge.h folder/protocol_outline.h folder/resume.h folder/summary.h folder/upgrade.h
+    internal/evidence.h internal/sabotage_audit.h internal/summary_formats.h runs/demands.h runs/determinism.h
+    runs/hunt.h runs/hunt_job.h runs/hunt_summary.h runs/idle_choices.h runs/process_hunt.h runs/profiles.h
+    runs/run_ranges.h runs/second_opinion.h runs/second_process.h scoreboard/scoreboard.h
+    scoreboard/scoreboard_comparison.h scoreboard/scoreboard_file.h scoreboard/scoreboard_hunts.h
   SOURCES
-    executor.cc finding_groups.cc
-    baseline/build_pair.cc baseline/build_process.cc baseline/comparison.cc baseline/old_failures.cc
-    baseline/baseline_hunt.cc baseline/checkouts.cc baseline/failure_rates.cc
-    files/figures.cc files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc
-    findings/finding_page.cc findings/finding_report.cc findings/history_page.cc findings/scenario_files.cc
-    findings/assumptions.cc findings/finding_text.cc findings/overview.cc findings/reading_cost.cc
-    findings/shrink_budget.cc findings/shrink_within.cc
-    findings/ineffective_steps.cc findings/other_runs.cc findings/shrink_passes.cc findings/shrinker.cc
-    findings/without_defect.cc
-    folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
-    folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
-    folder/summary.cc folder/upgrade.cc internal/evidence.cc internal/sabotage_audit.cc internal/summary_formats.cc
-    process/child_process.cc process/helpers.cc process/machine.cc process/run_executor.cc process/scenario_in_child.cc
-    process/debuggers.cc process/limits.cc process/line_counts.cc process/usable_machine.cc
-    runs/demands.cc runs/determinism.cc runs/hunt.cc runs/hunt_job.cc runs/hunt_summary.cc runs/idle_choices.cc
-    runs/process_hunt.cc runs/profiles.cc runs/run_ranges.cc runs/second_opinion.cc runs/second_process.cc
-    scoreboard/scoreboard.cc scoreboard/scoreboard_hunts.cc
+    executor.cc finding_groups.cc baseline/baseline_hunt.cc baseline/build_pair.cc baseline/build_process.cc
+    baseline/checkouts.cc baseline/comparison.cc baseline/failure_rates.cc baseline/old_failures.cc files/figures.cc
+    files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc findings/assumptions.cc
+    findings/finding_page.cc findings/finding_report.cc findings/finding_text.cc findings/history_page.cc
+    findings/ineffective_steps.cc findings/overview.cc findings/scenario_files.cc findings/shrink_within.cc
+    findings/without_defect.cc folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc
+    folder/hunt_recorder.cc folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc
+    folder/resume.cc folder/summary.cc folder/upgrade.cc internal/evidence.cc internal/sabotage_audit.cc
+    internal/summary_formats.cc runs/demands.cc runs/determinism.cc runs/hunt.cc runs/hunt_job.cc runs/hunt_summary.cc
+    runs/idle_choices.cc runs/process_hunt.cc runs/profiles.cc runs/run_ranges.cc runs/second_opinion.cc
+    runs/second_process.cc scoreboard/scoreboard.cc scoreboard/scoreboard_hunts.cc
     ${CMAKE_CURRENT_BINARY_DIR}/shipped_profiles.cc
   DEPENDS
     stampede::histories stampede::report Threads::Threads
   PRIVATE_DEPENDS
     absl::hash absl::time)
 
-stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume)|process/machine)|_page[.]cc$")
+stampede_first_hunt(hunt EXCLUDE "^(baseline/|scoreboard/|folder/(merge|resume))|_page[.]cc$")
 
-stampede_test(hunt_test SOURCES ../../replay/compression_test.cc runs/hunt_test.cc runs/profiles_test.cc
-    runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc scoreboard/scoreboard_test.cc
-    findings/overview_test.cc findings/reading_cost_test.cc folder/upgrade_test.cc
-    baseline/failure_rates_test.cc process/handover_test.cc process/limits_test.cc process/usable_machine_test.cc DEPENDS stampede::hunt
+stampede_test(hunt_test
+  SOURCES
+    ../../replay/compression_test.cc baseline/failure_rates_test.cc findings/overview_test.cc folder/upgrade_test.cc
+    runs/hunt_test.cc runs/profiles_test.cc runs/run_ranges_test.cc scoreboard/scoreboard_hunts_test.cc
+    scoreboard/scoreboard_test.cc DEPENDS stampede::hunt
   LONG_CASES
     ScoreboardFile.OfTooManyHuntsIsRefused)

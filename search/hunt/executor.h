@@ -15,10 +15,10 @@
 #include "absl/status/statusor.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/scenario_files.h"
-#include "stampede/hunt/process/child_process.h"
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede {
 

@@ -16,9 +16,9 @@
 #include "stampede/hunt/executor.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/folder/hunt_folder.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede {
 

@@ -220,4 +220,18 @@ std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy,
   return std::make_unique<TwistedAdversary>(std::move(plain), strategy == Strategy::kPlaces);
 }
 
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run) {
+  return Draw(SubKey(hunt_seed, "run"), run);
+}
+
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy) {
+  if (strategy != Strategy::kBranches) return RunSeed(hunt_seed, run);
+  return FamilyOf(strategy, RunSeed(hunt_seed, run & ~kBranchBits)) | (run & kBranchBits);
+}
+
+std::uint64_t RunSeedInPortfolio(std::uint64_t hunt_seed, std::uint64_t run) {
+  const Strategy strategy = StrategyOf(PortfolioSeed(RunSeed(hunt_seed, run), run), std::nullopt);
+  return SeedNaming(strategy, RunSeed(hunt_seed, run, strategy));
+}
+
 }  // namespace stampede

@@ -104,6 +104,15 @@ std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy);
 // The adversary of a whole run, with its twists, for a protocol with these roles or none.
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy, std::span<const LayoutRole> roles);
 
+// The run seed of run number `run` of a hunt with one strategy.
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run);
+
+// The same for a run of `strategy`, before its seed names it. Neighbouring branches are a family.
+std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy);
+
+// The same in a hunt with all strategies. The seed names its strategy.
+std::uint64_t RunSeedInPortfolio(std::uint64_t hunt_seed, std::uint64_t run);
+
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_ADVERSARIES_STRATEGY_H_

@@ -24,10 +24,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "stampede/hunt/process/child_process.h"
-#include "stampede/hunt/process/helpers.h"
-#include "stampede/hunt/process/system_process.h"
 #include "stampede/kernel/tasks/embedded.h"
+#include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/helpers.h"
+#include "stampede/replay/process/system_process.h"
 
 namespace stampede::kernel {
 

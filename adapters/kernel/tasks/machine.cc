@@ -11,11 +11,11 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/process/run_position.h"
 #include "stampede/core/text/message_text.h"
-#include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/stacks.h"
+#include "stampede/replay/process/helpers.h"
 
 namespace stampede::kernel {
 namespace {

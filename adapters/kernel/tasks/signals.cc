@@ -4,10 +4,10 @@
 #include <cstdio>
 #include <cstring>
 
-#include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/tasks/dispatch.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"
+#include "stampede/replay/process/helpers.h"
 
 namespace stampede::kernel {
 namespace {

@@ -6,10 +6,10 @@
 
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/process/run_position.h"
-#include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/net/socket.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"
+#include "stampede/replay/process/helpers.h"
 
 namespace stampede::kernel {
 namespace {

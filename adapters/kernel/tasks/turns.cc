@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/text/time_text.h"
-#include "stampede/hunt/process/helpers.h"
 #include "stampede/kernel/tasks/machine.h"
 #include "stampede/kernel/tasks/stacks.h"
+#include "stampede/replay/process/helpers.h"
 
 namespace stampede::kernel {
 namespace {

@@ -15,11 +15,11 @@
 #include "stampede/core/text/suggest.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/without_defect.h"
-#include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/scoreboard/scoreboard.h"
 #include "stampede/hunt/scoreboard/scoreboard_comparison.h"
 #include "stampede/hunt/scoreboard/scoreboard_file.h"
 #include "stampede/hunt/scoreboard/scoreboard_hunts.h"
+#include "stampede/replay/process/usable_machine.h"
 
 namespace stampede {
 namespace {

@@ -16,7 +16,7 @@
 #include "stampede/hunt/files/folder_lock.h"
 #include "stampede/hunt/folder/hunt_description.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/process/usable_machine.h"
+#include "stampede/replay/process/usable_machine.h"
 
 namespace stampede {
 namespace {

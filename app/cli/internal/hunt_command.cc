@@ -15,9 +15,9 @@
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/second_process.h"
+#include "stampede/replay/process/usable_machine.h"
 
 namespace stampede {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "stampede/cli/internal/log.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/hunt/process/debuggers.h"
-#include "stampede/hunt/process/limits.h"
+#include "stampede/replay/process/debuggers.h"
+#include "stampede/replay/process/limits.h"
 
 namespace stampede {
 

@@ -17,7 +17,7 @@
 #include "stampede/cli/internal/commands.h"
 #include "stampede/core/text/suggest.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/hunt/process/helpers.h"
+#include "stampede/replay/process/helpers.h"
 
 namespace stampede {
 namespace {

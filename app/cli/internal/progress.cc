@@ -10,7 +10,7 @@
 
 #include "stampede/cli/internal/log.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/hunt/process/child_process.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede {
 namespace {

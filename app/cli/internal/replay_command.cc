@@ -14,7 +14,7 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"
-#include "stampede/hunt/process/debuggers.h"
+#include "stampede/replay/process/debuggers.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/timeline.h"
 #include "stampede/replay/state_text.h"

@@ -8,7 +8,7 @@
 #include "stampede/cli/internal/finding_reporter.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/core/text/json.h"
-#include "stampede/hunt/files/json_text.h"
+#include "stampede/replay/process/result_text.h"
 #include "stampede/replay/regression/stored_check.h"
 
 namespace stampede {

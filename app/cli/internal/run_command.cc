@@ -10,8 +10,8 @@
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
-#include "stampede/hunt/process/debuggers.h"
-#include "stampede/hunt/process/usable_machine.h"
+#include "stampede/replay/process/debuggers.h"
+#include "stampede/replay/process/usable_machine.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {

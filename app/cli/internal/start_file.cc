@@ -5,10 +5,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/inputs.h"
-#include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/process/limits.h"
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/continued_runs.h"
+#include "stampede/replay/process/limits.h"
+#include "stampede/replay/process/result_text.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {

@@ -17,8 +17,8 @@
 #include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/internal/sabotage_audit.h"
-#include "stampede/hunt/process/usable_machine.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/process/usable_machine.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede::internal {

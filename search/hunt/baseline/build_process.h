@@ -15,8 +15,8 @@
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
 #include "stampede/core/process/system_call.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede::internal {
 

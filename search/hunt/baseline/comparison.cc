@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/text/node_language.h"
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/scenarios/condition.h"
 #include "stampede/sim/traits_of_runs.h"
 

@@ -4,7 +4,8 @@
 #include <iterator>
 
 #include "stampede/core/process/run_position.h"
-#include "stampede/hunt/findings/shrinker.h"
+#include "stampede/replay/process/result_text.h"
+#include "stampede/replay/shrink/shrinker.h"
 
 namespace stampede::internal {
 namespace {

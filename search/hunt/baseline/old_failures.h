@@ -16,8 +16,8 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/hunt/baseline/build_pair.h"
-#include "stampede/hunt/process/run_executor.h"
-#include "stampede/hunt/process/shared_memory.h"
+#include "stampede/replay/process/runner.h"
+#include "stampede/replay/process/shared_memory.h"
 
 namespace stampede::internal {
 

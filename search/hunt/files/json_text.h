@@ -1,4 +1,4 @@
-// Values as JSON text, for Stampede's files and for messages from a child to its parent.
+// Reads values from Stampede's own JSON files.
 #ifndef STAMPEDE_HUNT_FILES_JSON_TEXT_H_
 #define STAMPEDE_HUNT_FILES_JSON_TEXT_H_
 
@@ -29,26 +29,6 @@ absl::StatusOr<T> ReadValueFile(const std::string& file) {
   if (!json.ok()) return json.status();
   T value;
   if (auto status = FromJson(*json, value); !status.ok()) return InFile(file, status);
-  return value;
-}
-
-// Encodes a child's result, a value or an error, for ReadResult() in the parent.
-template <class T>
-std::string ResultText(const absl::StatusOr<T>& result) {
-  if (result.ok()) return JsonLine(Json{{"value", ToJson(*result)}});
-  return JsonLine(Json{{"code", static_cast<int>(result.status().code())},
-                       {"error", std::string(result.status().message())}});
-}
-template <class T>
-absl::StatusOr<T> ReadResult(const std::string& text) {
-  const auto json = ParseJson(text);
-  if (!json.ok()) return json.status();
-  if (json->contains("error")) {
-    return absl::Status(static_cast<absl::StatusCode>((*json)["code"].get<int>()),
-                        (*json)["error"].get<std::string>());
-  }
-  T value;
-  if (auto status = FromJson((*json)["value"], value); !status.ok()) return status;
   return value;
 }
 

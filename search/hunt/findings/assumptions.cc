@@ -12,7 +12,7 @@
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/node_language.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/shrink/scenario_faults.h"
+#include "stampede/replay/shrink/reduce/scenario_faults.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/traits_of_runs.h"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede::internal {
 

@@ -13,7 +13,8 @@
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/assumptions.h"
 #include "stampede/hunt/findings/finding_page.h"
-#include "stampede/hunt/process/run_executor.h"
+#include "stampede/replay/process/result_text.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/readable.h"
 #include "stampede/scenarios/internal/layout_json.h"
 

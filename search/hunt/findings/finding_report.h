@@ -14,10 +14,10 @@
 #include "stampede/hunt/files/text_style.h"
 #include "stampede/hunt/findings/last_events.h"
 #include "stampede/hunt/findings/shrink_within.h"
-#include "stampede/hunt/process/child_process.h"
-#include "stampede/hunt/process/handover.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/handover.h"
 #include "stampede/replay/report/internal/timeline.h"
 
 namespace stampede {

@@ -12,9 +12,9 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/hunt/findings/last_events.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede {
 

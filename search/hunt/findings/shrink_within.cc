@@ -5,14 +5,14 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/findings/shrinker.h"
-#include "stampede/hunt/process/helpers.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/replay/process/helpers.h"
+#include "stampede/replay/process/result_text.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/replay/shrink/stuck_run.h"
+#include "stampede/replay/shrink/polish/stuck_run.h"
+#include "stampede/replay/shrink/shrinker.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {

@@ -13,11 +13,11 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/hunt/findings/last_events.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
 #include "stampede/replay/report/internal/timeline.h"
-#include "stampede/replay/shrink/shrink.h"
-#include "stampede/replay/shrink/shrink_guard.h"
+#include "stampede/replay/shrink/guard.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 
 namespace stampede {
 

@@ -1,8 +1,8 @@
 #include "stampede/hunt/findings/without_defect.h"
 
-#include "stampede/hunt/findings/shrinker.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
+#include "stampede/replay/shrink/shrinker.h"
 
 namespace stampede::internal {
 

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede::internal {
 

@@ -12,13 +12,14 @@
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/upgrade.h"
-#include "stampede/hunt/process/limits.h"
 #include "stampede/replay/internal/caveat_table.h"
+#include "stampede/replay/process/limits.h"
+#include "stampede/replay/process/result_text.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 
 namespace stampede {
 namespace {

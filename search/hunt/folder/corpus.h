@@ -15,10 +15,10 @@
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/folder/hunt_state.h"
-#include "stampede/hunt/process/child_process.h"
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {

@@ -18,7 +18,7 @@
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/folder/upgrade.h"
-#include "stampede/replay/shrink/shrink.h"
+#include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "stampede/core/keyed_random.h"
-#include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/runs/hunt_job.h"
+#include "stampede/replay/process/processor_time.h"
 #include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -60,15 +60,6 @@ class FoundByThreads final : public internal::HuntJob::Listener {
 
 }  // namespace
 
-std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run) {
-  return Draw(SubKey(hunt_seed, "run"), run);
-}
-
-std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy) {
-  if (strategy != Strategy::kBranches) return RunSeed(hunt_seed, run);
-  return FamilyOf(strategy, RunSeed(hunt_seed, run & ~kBranchBits)) | (run & kBranchBits);
-}
-
 bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
   if (plan.repeat_every == 0) return false;
   // A load is too dear to make three times.
@@ -84,14 +75,10 @@ bool IsRepeated(const HuntPlan& plan, std::uint64_t run) {
 }
 
 std::uint64_t HuntPlan::SeedOf(std::uint64_t run) const {
-  std::uint64_t of_run = RunSeed(seed, run, branches ? Strategy::kBranches : Strategy::kSwarm);
-  if (portfolio) {
-    const Strategy strategy =
-        begins_with_load && run == 0
-            ? Strategy::kMarathons
-            : StrategyOf(PortfolioSeed(RunSeed(seed, run), run), std::nullopt);
-    of_run = SeedNaming(strategy, RunSeed(seed, run, strategy));
-  }
+  const Strategy only = branches ? Strategy::kBranches : Strategy::kSwarm;
+  std::uint64_t of_run = portfolio ? RunSeedInPortfolio(seed, run) : RunSeed(seed, run, only);
+  if (portfolio && begins_with_load && run == 0)
+    of_run = SeedNaming(Strategy::kMarathons, RunSeed(seed, run));
   if (!shares_starts) return of_run;
   // Each job pays for each start, so later starts get more runs: 32, 96, 160 and so on.
   std::uint64_t start = 0;

@@ -95,12 +95,6 @@ struct HuntResult {
   bool interrupted = false;
 };
 
-// The run seed of run number `run` of a hunt with one strategy.
-std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run);
-
-// The same for a run of `strategy`, before its seed names it. Neighbouring branches are a family.
-std::uint64_t RunSeed(std::uint64_t hunt_seed, std::uint64_t run, Strategy strategy);
-
 // Whether the hunt repeats this run to check determinism.
 bool IsRepeated(const HuntPlan& plan, std::uint64_t run);
 

@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "stampede/core/text/node_language.h"
-#include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/process/line_counts.h"
-#include "stampede/hunt/process/processor_time.h"
-#include "stampede/hunt/process/run_executor.h"
-#include "stampede/hunt/process/shared_memory.h"
 #include "stampede/hunt/runs/hunt_job.h"
+#include "stampede/replay/process/line_counts.h"
+#include "stampede/replay/process/processor_time.h"
+#include "stampede/replay/process/result_text.h"
+#include "stampede/replay/process/runner.h"
+#include "stampede/replay/process/shared_memory.h"
 
 namespace stampede {
 namespace {

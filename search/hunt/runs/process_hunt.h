@@ -9,9 +9,9 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
-#include "stampede/hunt/process/child_process.h"
-#include "stampede/hunt/process/run_executor.h"
 #include "stampede/hunt/runs/hunt.h"
+#include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede {
 

@@ -22,8 +22,8 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/node_language.h"
-#include "stampede/hunt/process/line_counts.h"
-#include "stampede/hunt/process/system_process.h"
+#include "stampede/replay/process/line_counts.h"
+#include "stampede/replay/process/system_process.h"
 
 namespace stampede {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "stampede/core/fields.h"
-#include "stampede/hunt/process/machine.h"
+#include "stampede/replay/process/machine.h"
 
 namespace stampede {
 

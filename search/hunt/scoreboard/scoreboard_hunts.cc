@@ -10,10 +10,10 @@
 
 #include "stampede/core/process/run_position.h"
 #include "stampede/core/text/json.h"
-#include "stampede/hunt/process/processor_time.h"
-#include "stampede/hunt/process/run_executor.h"
-#include "stampede/hunt/process/shared_memory.h"
 #include "stampede/hunt/runs/process_hunt.h"
+#include "stampede/replay/process/processor_time.h"
+#include "stampede/replay/process/runner.h"
+#include "stampede/replay/process/shared_memory.h"
 
 namespace stampede {
 namespace {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "stampede/hunt/process/child_process.h"
 #include "stampede/hunt/scoreboard/scoreboard.h"
 #include "stampede/replay/driver/protocol_driver.h"
+#include "stampede/replay/process/child_process.h"
 
 namespace stampede {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "stampede/hunt/process/machine.h"
 #include "stampede/hunt/scoreboard/scoreboard_comparison.h"
 #include "stampede/hunt/scoreboard/scoreboard_file.h"
+#include "stampede/replay/process/machine.h"
 
 namespace stampede {
 namespace {

@@ -13,9 +13,9 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
-#include "stampede/hunt/process/usable_machine.h"
 #include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/process/usable_machine.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/scenarios/internal/layout_json.h"
 

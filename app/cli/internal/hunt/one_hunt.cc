@@ -23,10 +23,10 @@
 #include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/folder/resume.h"
 #include "stampede/hunt/internal/evidence.h"
-#include "stampede/hunt/process/limits.h"
-#include "stampede/hunt/process/processor_time.h"
 #include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/hunt/runs/second_process.h"
+#include "stampede/replay/process/limits.h"
+#include "stampede/replay/process/processor_time.h"
 
 namespace stampede {
 namespace {
