@@ -41,6 +41,8 @@ class WorldView {
   virtual std::optional<Time> EndOfLatestFault() const { return std::nullopt; }
   // Whether no message is in flight, and no running replica waits for a timer or its disk.
   virtual bool HasNoEventLeft() const { return false; }
+  // Whether all that lasts after healing is the delay with which a hunt slows a flood of messages.
+  virtual bool HasOnlyFloodControl() const { return false; }
 
  protected:
   ~WorldView() = default;

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "stampede/core/text/node_language.h"
+
 namespace stampede {
 
 std::string ShowSummary(const ReplicaSummary& summary, bool has_log) {
@@ -19,6 +21,13 @@ std::string ShowSummary(const ReplicaSummary& summary, bool has_log) {
                                   : text + ", " + std::to_string(summary.committed) + " committed";
   return text + ", log of " + std::to_string(summary.last) + ", " +
          std::to_string(summary.committed) + " executed";
+}
+
+std::string ShowPromise(ReplicaSet replicas, bool has_groups) {
+  return "the protocol promises that " + Show(replicas) + " make progress; " +
+         internal::Hint(has_groups ? "its CanProgress or GroupCanProgress" : "its CanProgress",
+                        "{progress}") +
+         " says which replicas must";
 }
 
 }  // namespace stampede

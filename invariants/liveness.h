@@ -23,6 +23,8 @@ namespace stampede {
 
 // "term 3, leading, 12 entries, 10 committed"
 std::string ShowSummary(const ReplicaSummary& summary, bool has_log);
+// Says that these replicas must make progress, and where the protocol declares that.
+std::string ShowPromise(ReplicaSet replicas, bool has_groups);
 
 inline constexpr std::string_view kProgressName = "progress";
 inline constexpr std::string_view kConvergenceName = "convergence";
@@ -146,11 +148,12 @@ class Liveness {
       settled_ = IsSettled(seen);
       return std::nullopt;
     }
+    const bool has_faults = seen.connectivity->anything_lasts();
+    const bool names_faults = has_faults && !seen.world->HasOnlyFloodControl();
     return Report(seen,
                   " " + ShowDuration(bound_) + " after healing" +
-                      (seen.connectivity->anything_lasts() ? ", with permanent faults" : ""),
-                  seen.connectivity->anything_lasts() ? "deadline-with-faults"
-                                                      : stampede::internal::kDeadlineKind);
+                      (names_faults ? ", with permanent faults" : ""),
+                  has_faults ? internal::kDeadlineWithFaultsKind : internal::kDeadlineKind);
   }
 
   // No event is left, so what has not happened never will. REQUIRES: the run has healed.
@@ -486,10 +489,8 @@ class Liveness {
 
   Violation Report(const Observation<P>& seen, const std::string& late, const char* kind) const {
     std::vector<std::string> details = ShowReplicas(seen);
-    if (!progress_demanded_ && !core_.empty()) {
-      details.push_back("the protocol promises that " + Show(core_) +
-                        " make progress; its CanProgress says which replicas must");
-    }
+    if (!progress_demanded_ && !core_.empty())
+      details.push_back(ShowPromise(core_, seen.cluster.layout().is_declared()));
     const InvariantInfo missed = Missed(seen);
     if (missed.name == kProgressName) {
       return Violated(kProgress, seen, "an operation has no response" + late, std::move(details),
@@ -527,7 +528,10 @@ class Liveness {
     for (const NodeId id : seen.all_replicas()) {
       // If P has no summary, show the replica's whole state.
       const std::string shown = [&] {
-        if constexpr (kHasSummary<P>) {
+        if constexpr (internal::kAdapterOf<P>.reports_only_start) {
+          return std::string(seen.summary(id).serving ? "its server has started"
+                                                      : "its server has not started");
+        } else if constexpr (kHasSummary<P>) {
           return ShowSummary(seen.summary(id),
                              kHasLog<P> || (kHasParts<P> && seen.summary(id).last > 0));
         } else {

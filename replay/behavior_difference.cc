@@ -140,12 +140,12 @@ bool Decode(const std::string& name, const std::vector<std::string>& ignored, Js
 }  // namespace
 
 std::string LineToCompare(const StepView& step) {
-  const auto& text = dynamic_cast<const StepText&>(*step.text);
+  const StepText text(step);
   Json shown = Json::array();
   for (std::size_t i = 0; i < step.effects.size(); ++i)
     shown.push_back(step.effects[i].kind == EffectKind::kSend ? Clipped(text.Answer(i), 400) : "");
   abridges_with_digests = true;
-  std::string line = step.TraceLine();
+  std::string line = StepText(step).TraceLine();
   abridges_with_digests = false;
   return line.insert(line.size() - 1, ",\"shown\":" + JsonLine(shown));
 }

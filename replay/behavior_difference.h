@@ -15,7 +15,7 @@
 #include "stampede/core/groups/layout.h"
 #include "stampede/core/text/json.h"
 #include "stampede/replay/run_difference.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede::internal {
 

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -50,7 +51,7 @@ RunRecorder::RunRecorder(const ProtocolDriver& protocol, const RunSpec& spec,
                  outputs.tags_lines);
 }
 
-void RunRecorder::Attach(AnyRun* run) {
+void RunRecorder::Attach(CheckedRun* run) {
   run_ = run;
   if (outputs_.observer != nullptr) outputs_.observer->OnRun(*run);
 }

@@ -28,7 +28,7 @@ class RunRecorder final : public RunObserver {
 
   // Sets the run that `also` and `until_step` may interrupt. REQUIRES: called once the run has
   // begun.
-  void Attach(AnyRun* run);
+  void Attach(CheckedRun* run);
   // Finishes the outputs after the run has ended.
   void End(const RunOutcome& outcome);
   // The same for a run that only its `scenario` can judge. The trace gets a copy of that.
@@ -71,7 +71,7 @@ class RunRecorder final : public RunObserver {
 
   const RunOutputs& outputs_;
   Also also_;
-  AnyRun* run_ = nullptr;
+  CheckedRun* run_ = nullptr;
   std::optional<TraceWriter> trace_;
   std::optional<ScenarioRecorder> scenario_;
   std::vector<std::string> bounds_on_leaders_;  // if there is a scenario

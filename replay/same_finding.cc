@@ -9,7 +9,6 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/process/run_position.h"
-#include "stampede/sim/run_control.h"
 
 namespace stampede {
 namespace {

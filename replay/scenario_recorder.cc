@@ -8,6 +8,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/text/json.h"
 #include "stampede/invariants/liveness.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/scenarios/internal/layout_json.h"
 
 namespace stampede {
@@ -38,14 +39,14 @@ void ScenarioRecorder::OnStep(const StepView& step) {
                                     [&](const Waiting& one) { return one.client == step.node; });
     const auto to = begun == waiting_.end() ? std::nullopt : begun->to;
     Add(now_, scenario::AtTime{now_},
-        scenario::Invoke{step.node, step.text->Operation(), std::nullopt, to});
+        scenario::Invoke{step.node, StepText(step).Operation(), std::nullopt, to});
     if (begun != waiting_.end()) waiting_.erase(begun);
     for (Waiting& one : waiting_) {
       if (one.client == step.node) one.since = now_;
     }
     // A scenario's client asks again by itself if it gives up an operation from after healing.
     latest_.erase(step.node);
-    if (!healed_at_.has_value()) latest_[step.node] = {step.text->Operation()};
+    if (!healed_at_.has_value()) latest_[step.node] = {StepText(step).Operation()};
   }
   if (healed_at_.has_value() && latest_.contains(step.node) &&
       std::ranges::count(step.effects, EffectKind::kGiveUp, &EffectView::kind) > 0)

@@ -13,8 +13,8 @@
 #include "stampede/core/contract/network.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/fault_spans.h"
-#include "stampede/sim/run_control.h"
 
 namespace stampede {
 

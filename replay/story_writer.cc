@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "stampede/core/text/time_text.h"
+#include "stampede/replay/driver/step_text.h"
 
 namespace stampede {
 
@@ -17,7 +18,7 @@ StoryWriter::StoryWriter(const Vocabulary& vocabulary, Duration window, const Li
 }
 
 void StoryWriter::AddStep(const StepView& view, const report::Arrival&) {
-  if (on_step_) on_step_(view.Show());
+  if (on_step_) on_step_(StepText(view).Show());
 }
 
 void StoryWriter::AddIncident(const report::Incident& incident) {

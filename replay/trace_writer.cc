@@ -126,18 +126,8 @@ void TraceWriter::OnStep(const StepView& step) {
     Write(JsonLine(Json{{"entropy", ShowInputName(step.cause.packed_name, vocabulary_)},
                         {"bits", ToJson(step.entropy)}}));
   }
-  const StepView::Text& any_text = *step.text;
-  if (!whole_values_ && typeid(any_text) == typeid(internal::StepText)) {
-    const auto* text = static_cast<const internal::StepText*>(&any_text);
-    return Write(
-        abridger_.Line(step, [&](internal::ValueWriter& out) { text->Write(step, states_, out); }));
-  }
-  std::string line = any_text.TraceLine(step);
-  if (states_) {  // as the object's last field
-    line.pop_back();
-    line += ",\"state\":" + any_text.State() + "}";
-  }
-  Write(line);
+  const auto write = [&](internal::ValueWriter& out) { StepText(step).Write(states_, out); };
+  Write(whole_values_ ? internal::WrittenAsText(write) : abridger_.Line(step, write));
 }
 
 void TraceWriter::OnSent(const MessageName& name, const MessageFault& fault, Time) {

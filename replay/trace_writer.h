@@ -11,7 +11,7 @@
 #include "stampede/core/hash.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/internal/abridger.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede {
 

@@ -10,7 +10,9 @@
 #include "stampede/core/text/json.h"
 #include "stampede/protocols/shipped.h"
 #include "stampede/scenarios/internal/condition_watch.h"
+#include "stampede/scenarios/run_values.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -235,10 +237,10 @@ TEST(Conditions, SeeTheFieldsThatTracesShow) {
                                                                       : "abd");
     RunOutputs outputs;
     outputs.until_step = 400;
-    outputs.on_step = [&](const StepView& step, const RunControl& run) {
+    outputs.on_step = [&](const StepView& step, const CheckedRun& run) {
       if (step.crashed || step.step < run.slots().nodes()) return;
       std::vector<std::pair<std::string, Json>> leaves;
-      ListLeaves(*ParseJson(run.StateOf(step.node)), step.node.ToString(), leaves);
+      ListLeaves(*ParseJson(StateOf(run, step.node)), step.node.ToString(), leaves);
       const auto& [path, value] = leaves[Below(Draw(seed, step.step), leaves.size())];
       for (const std::string relation : {" == ", " != "}) {
         internal::ConditionWatch watch(

@@ -4,15 +4,16 @@
 #include <utility>
 
 #include "stampede/scenarios/scenario_driver.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
-bool ScenarioDriver::IsActive(std::size_t rule, RunControl& run) const {
+bool ScenarioDriver::IsActive(std::size_t rule, CheckedRun& run) const {
   const std::optional<Time>& until = rules_.at(rule).until;
   return !AdversaryOf(run).IsOver(rule) && (!until.has_value() || run.now() < *until);
 }
 
-bool ScenarioDriver::EndRules(absl::FunctionRef<bool(const Rule&)> matches, RunControl& run) {
+bool ScenarioDriver::EndRules(absl::FunctionRef<bool(const Rule&)> matches, CheckedRun& run) {
   bool has_ended = false;
   for (const auto& [number, rule] : rules_) {
     if (!matches(rule) || !IsActive(number, run)) continue;
@@ -22,7 +23,7 @@ bool ScenarioDriver::EndRules(absl::FunctionRef<bool(const Rule&)> matches, RunC
   return has_ended;
 }
 
-bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t index, CheckedRun& run) {
   for (std::size_t i = 0; i < action.nodes.size() && !run.healed(); ++i) {
     if (AdversaryOf(run).Resume(action.nodes[i])) effects_.Touch({index, i});
   }
@@ -30,7 +31,7 @@ bool ScenarioDriver::Perform(const scenario::Resume& action, std::size_t index, 
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t index, CheckedRun& run) {
   if (action.links.empty()) {
     if (!run.healed() && HealEverything(action.is_permanent, run)) effects_.Touch({index});
     return true;
@@ -42,10 +43,10 @@ bool ScenarioDriver::Perform(const scenario::Heal& action, std::size_t index, Ru
   return true;
 }
 
-bool ScenarioDriver::HealEverything(bool is_permanent, RunControl& run) {
+bool ScenarioDriver::HealEverything(bool is_permanent, CheckedRun& run) {
   ScenarioAdversary& adversary = AdversaryOf(run);
   const bool is_first = !std::exchange(has_healed_all_, true);
-  bool has_ended = run.held() > 0 || HoldsTimersOrSyncs() ||
+  bool has_ended = run.world().network().held() > 0 || HoldsTimersOrSyncs() ||
                    (is_first && (scenario_->manual_delivery || scenario_->random.has_value()));
   has_ended |= adversary.EndAllButLasting();
   has_ended |= EndRules([](const Rule& rule) { return !rule.applies_from_start; }, run);
@@ -68,20 +69,20 @@ bool ScenarioDriver::HoldsTimersOrSyncs() const {
          (!is_automatic_ && (scenario_->manual_timers || scenario_->served));
 }
 
-void ScenarioDriver::MakeTimersAndSyncsAutomatic(RunControl& run) {
+void ScenarioDriver::MakeTimersAndSyncsAutomatic(CheckedRun& run) {
   held_syncs_.clear();
   is_automatic_ = true;
   run.Do(MakeAutomatic{});
 }
 
-bool ScenarioDriver::Perform(const scenario::Automatic&, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Automatic&, std::size_t index, CheckedRun& run) {
   if (run.healed()) return true;
   if (HoldsTimersOrSyncs()) effects_.Touch({index});
   MakeTimersAndSyncsAutomatic(run);
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::EndRule& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::EndRule& action, std::size_t index, CheckedRun& run) {
   // The shrinker may have removed that step, and must not keep a file that cannot be read.
   if (std::ranges::count(scenario_->steps, action.name, &scenario::Step::name) == 0) {
     why_ = "no step is named '" + action.name + "'";
@@ -101,11 +102,11 @@ bool ScenarioDriver::Perform(const scenario::EndRule& action, std::size_t index,
 
 // Steps can trigger each other in a cycle. Only the first time counts, so that the wait ends.
 void ScenarioDriver::AwaitEndOf(std::size_t index, std::optional<Duration> span,
-                                const RunControl& run) {
+                                const CheckedRun& run) {
   if (span.has_value()) span_ends_.try_emplace(index, run.now() + *span);
 }
 
-bool ScenarioDriver::IsInForce(std::size_t index, RunControl& run) const {
+bool ScenarioDriver::IsInForce(std::size_t index, CheckedRun& run) const {
   if (const auto* crash = std::get_if<scenario::Crash>(&ActionOf(index)))
     return !run.IsUp(crash->node);
   const auto is_its_fault = [&](const auto& fault) { return fault.item.step == index; };
@@ -116,7 +117,7 @@ bool ScenarioDriver::IsInForce(std::size_t index, RunControl& run) const {
                            std::ranges::any_of(rules_, is_its_rule));
 }
 
-bool ScenarioDriver::WaitsForTimeline(RunControl& run) {
+bool ScenarioDriver::WaitsForTimeline(CheckedRun& run) {
   if (scenario_->ends_exactly) return false;
   // The events of that very time belong to the step: a client sends its operation, or a node boots.
   const auto waits_for = [&](Time time) {
@@ -135,7 +136,7 @@ bool ScenarioDriver::WaitsForTimeline(RunControl& run) {
 }
 
 // Only the first message of a rule counts, since one with "every" may never run out of them.
-void ScenarioDriver::NotePostponedMessages(RunControl& run) {
+void ScenarioDriver::NotePostponedMessages(CheckedRun& run) {
   std::erase_if(postponing_, [&](const auto& rule) {
     if (!AdversaryOf(run).Used(rule.first)) return false;
     arrivals_until_ = std::max(arrivals_until_, run.now() + rule.second + scenario_->latency_max);
@@ -144,11 +145,11 @@ void ScenarioDriver::NotePostponedMessages(RunControl& run) {
 }
 
 // A file that ends with `invoke` would pass before any replica has seen the operation.
-bool ScenarioDriver::WaitsForResponses(const RunControl& run) {
+bool ScenarioDriver::WaitsForResponses(const CheckedRun& run) {
   if (scenario_->ends_exactly || (scenario_->manual_delivery && !has_healed_all_)) return false;
   deadline_ = responses_until_;
   for (std::uint16_t client = 0; client < scenario_->clients && run.now() < deadline_; ++client) {
-    if (run.HasWork(client)) return true;
+    if (run.world().workload().HasWork(client)) return true;
   }
   return false;
 }

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "stampede/scenarios/run_values.h"
 #include "stampede/scenarios/scenario_driver.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -13,7 +15,7 @@ namespace {
 // Two nodes may answer each other forever.
 constexpr int kMaxFlowingMessages = 200;
 
-bool DeliverFirstPossible(const std::vector<MessageName>& names, RunControl& run) {
+bool DeliverFirstPossible(const std::vector<MessageName>& names, CheckedRun& run) {
   return std::ranges::any_of(
       names, [&](const MessageName& name) { return !run.ended() && run.Do(DeliverMessage{name}); });
 }
@@ -44,7 +46,7 @@ bool ScenarioDriver::Varies(std::string_view choice) const {
   return Below(Draw(key, actions_), 100) < kPercent[Below(Draw(key, ~0ULL), std::size(kPercent))];
 }
 
-bool ScenarioDriver::FlowOne(const MessagePattern& near, RunControl& run) const {
+bool ScenarioDriver::FlowOne(const MessagePattern& near, CheckedRun& run) const {
   if (!CrashesNow()) DrainDisks(run);
   std::vector<MessageName> names = InFlight({}, /*held_only=*/true, run);
   std::erase_if(names, [&](const MessageName& name) { return scheduled_types_[name.type]; });
@@ -56,7 +58,7 @@ bool ScenarioDriver::FlowOne(const MessagePattern& near, RunControl& run) const 
   return DeliverFirstPossible(names, run);
 }
 
-void ScenarioDriver::FlowAll(const MessagePattern& link, RunControl& run) const {
+void ScenarioDriver::FlowAll(const MessagePattern& link, CheckedRun& run) const {
   for (int i = 0; adapts() && i < kMaxFlowingMessages && FlowOne(link, run); ++i) {
   }
 }
@@ -67,7 +69,7 @@ bool ScenarioDriver::CrashesNow() const {
 }
 
 bool ScenarioDriver::Unblock(const MessagePattern& wanted, absl::FunctionRef<bool()> is_possible,
-                             RunControl& run) {
+                             CheckedRun& run) {
   const auto flow = [&] {
     for (int i = 0; !run.ended(); ++i) {
       if (is_possible()) return true;
@@ -95,7 +97,7 @@ bool ScenarioDriver::Unblock(const MessagePattern& wanted, absl::FunctionRef<boo
 
 // The sender may wait for a new timer, or for a new round trip of known message types.
 bool ScenarioDriver::Nudge(const MessagePattern& wanted, std::uint64_t attempt,
-                           RunControl& run) const {
+                           CheckedRun& run) const {
   std::vector<Command> commands;
   if (Varies("other messages")) {
     const bool of_pair = Varies("only the pair");
@@ -107,7 +109,7 @@ bool ScenarioDriver::Nudge(const MessagePattern& wanted, std::uint64_t attempt,
     }
   }
   if (scenario_->manual_timers && Varies("other timers")) {
-    run.ForEachTimer([&](NodeId node, std::uint64_t name, Time) {
+    ForEachTimer(run, [&](NodeId node, std::uint64_t name, Time) {
       if (node == wanted.from) commands.emplace_back(FireTimer{node, TimerOfName(name)});
     });
   }
@@ -117,7 +119,7 @@ bool ScenarioDriver::Nudge(const MessagePattern& wanted, std::uint64_t attempt,
   return true;
 }
 
-bool ScenarioDriver::DeliverBehindOthers(const MessageName& name, RunControl& run) const {
+bool ScenarioDriver::DeliverBehindOthers(const MessageName& name, CheckedRun& run) const {
   while (adapts() && run.settings().network.ordered &&
          DeliverFirstPossible(InFlight({{}, name.from, name.to, {}}, false, run), run)) {
     DrainDisks(run);

@@ -8,7 +8,9 @@
 #include "stampede/scenarios/internal/fault_json.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
+#include "stampede/scenarios/run_values.h"
 #include "stampede/scenarios/scenario_driver.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -38,7 +40,7 @@ std::vector<Condition::Test> TestsOf(const scenario::OnMessages& on, std::size_t
 
 }  // namespace
 
-void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index, RunControl& run) {
+void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index, CheckedRun& run) {
   effects_.OnBegin(index, run);
   for (std::size_t i = 0; i < on.messages.size(); ++i) {
     if (!skips() && !on.ContentOf(i).empty())
@@ -48,13 +50,13 @@ void ScenarioDriver::ArmNamed(const scenario::OnMessages& on, std::size_t index,
 }
 
 bool ScenarioDriver::AddRule(const scenario::OnMessages& on, std::size_t message, bool every,
-                             std::size_t index, RunControl& run) {
+                             std::size_t index, CheckedRun& run) {
   if (!AcceptsFaults(run)) return false;
   const MessagePattern& pattern = on.messages[message];
   ScenarioAdversary::Filter filter;
   if (const auto tests = TestsOf(on, message); !tests.empty() || on.span.has_value()) {
     filter = [tests, type = tests.empty() ? "" : vocabulary_.messages[*pattern.type],
-              since = run.now(), span = on.span](const RunControl& its) {
+              since = run.now(), span = on.span](const CheckedRun& its) {
       return (!span.has_value() || its.now() < since + *span) &&
              internal::PassesTests(tests, type, std::nullopt, its);
     };
@@ -76,7 +78,7 @@ bool ScenarioDriver::RefuseTriggeredWait() {
   return tolerant_;
 }
 
-bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
+bool ScenarioDriver::AcceptsFaults(const CheckedRun& run) {
   if (!run.healed()) return true;
   why_ = "the faults have already healed, so no new fault can be injected";
   why_ += has_healed_permanently_
@@ -85,7 +87,7 @@ bool ScenarioDriver::AcceptsFaults(const RunControl& run) {
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, CheckedRun& run) {
   if (action.to.has_value() && StepsAreOpaque(vocabulary_)) {
     why_ = "a client that is a binary makes its own connections, so `invoke` takes no `to`";
     return false;
@@ -103,7 +105,7 @@ bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, 
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, CheckedRun& run) {
   FireTimer fire{action.node, action.timer, action.value};
   if (Varies("any content")) fire.value.clear();
   if (Unblock(
@@ -113,9 +115,9 @@ bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunContr
     return true;
   }
   std::vector<std::string> values;
-  run.ForEachTimer([&](NodeId node, std::uint64_t name, Time) {
+  ForEachTimer(run, [&](NodeId node, std::uint64_t name, Time) {
     if (node == action.node && TimerOfName(name) == action.timer)
-      values.push_back(run.TimerValue(name));
+      values.push_back(TimerValue(run, name));
   });
   if (!run.IsUp(action.node)) {
     why_ = action.node.ToString() + " is down";
@@ -136,7 +138,7 @@ bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, RunContr
 }
 
 bool ScenarioDriver::Perform(const scenario::OnMessages& action, std::size_t index,
-                             RunControl& run) {
+                             CheckedRun& run) {
   armed_.insert(index);
   bool did = false;
   for (std::size_t i = 0; i < action.messages.size(); ++i) {
@@ -155,7 +157,7 @@ bool ScenarioDriver::Perform(const scenario::OnMessages& action, std::size_t ind
 }
 
 std::vector<MessageName> ScenarioDriver::Candidates(const scenario::OnMessages& action,
-                                                    std::size_t message, RunControl& run) {
+                                                    std::size_t message, CheckedRun& run) {
   using Verb = scenario::OnMessages::Verb;
   MessagePattern pattern = action.messages[message];
   std::vector<Condition::Test> tests = TestsOf(action, message);
@@ -178,7 +180,7 @@ std::vector<MessageName> ScenarioDriver::Candidates(const scenario::OnMessages& 
 }
 
 bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t message,
-                           std::size_t index, RunControl& run) {
+                           std::size_t index, CheckedRun& run) {
   const MessagePattern& pattern = action.messages[message];
   using Verb = scenario::OnMessages::Verb;
   using Which = scenario::OnMessages::Which;
@@ -223,13 +225,14 @@ bool ScenarioDriver::ActOn(const scenario::OnMessages& action, std::size_t messa
 
 // The matching messages in flight, oldest first.
 std::vector<MessageName> ScenarioDriver::InFlight(const MessagePattern& pattern, bool held_only,
-                                                  const RunControl& run) {
+                                                  const CheckedRun& run) {
   std::vector<std::tuple<std::uint64_t, std::uint64_t, MessageName>> found;
-  run.ForEachInFlight([&](const MessageName& name, bool held, std::uint64_t step) {
-    if (pattern.Matches(name) && (held || !held_only)) {
-      found.emplace_back(step, name.Packed(), name);
-    }
-  });
+  run.world().network().ForEachInFlight(
+      [&](const MessageName& name, bool held, std::uint64_t step) {
+        if (pattern.Matches(name) && (held || !held_only)) {
+          found.emplace_back(step, name.Packed(), name);
+        }
+      });
   std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
     return std::tie(std::get<0>(a), std::get<1>(a)) < std::tie(std::get<0>(b), std::get<1>(b));
   });
@@ -238,14 +241,14 @@ std::vector<MessageName> ScenarioDriver::InFlight(const MessagePattern& pattern,
   return names;
 }
 
-void ScenarioDriver::ApplyFaults(const TimedFault* instant, RunControl& run) {
-  FaultState faults = AdversaryOf(run).Current(run.window_start(), run.slots());
+void ScenarioDriver::ApplyFaults(const TimedFault* instant, CheckedRun& run) {
+  FaultState faults = AdversaryOf(run).Current(run.world().window_start(), run.slots());
   if (instant != nullptr) Apply(*instant, faults);
   run.Do(ChangeFaults{std::move(faults)});
 }
 
 void ScenarioDriver::CutWhatIsInFlight(const scenario::Inject& action, std::size_t index,
-                                       RunControl& run) {
+                                       CheckedRun& run) {
   if (!std::holds_alternative<fault::Cut>(action.fault) &&
       !std::holds_alternative<fault::Partition>(action.fault))
     return;
@@ -263,7 +266,7 @@ void ScenarioDriver::CutWhatIsInFlight(const scenario::Inject& action, std::size
   }
 }
 
-bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, CheckedRun& run) {
   if (!AcceptsFaults(run)) return false;
   if (std::holds_alternative<fault::Stall>(action.fault) ||
       std::holds_alternative<fault::RandomStalls>(action.fault)) {
@@ -298,7 +301,7 @@ bool ScenarioDriver::Perform(const scenario::Inject& action, std::size_t index, 
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, CheckedRun& run) {
   if (action.input.has_value()) {
     if (!AcceptsFaults(run)) return false;
     armed_.insert(index);
@@ -317,18 +320,18 @@ bool ScenarioDriver::Perform(const scenario::Crash& action, std::size_t index, R
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Entropy& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Entropy& action, std::size_t, CheckedRun& run) {
   AdversaryOf(run).FixEntropy(action.input, action.bits);
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Restart& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Restart& action, std::size_t, CheckedRun& run) {
   if (run.Do(RestartNode{action.node})) return true;
   why_ = action.node.ToString() + " is up";
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, CheckedRun& run) {
   if (run.Do(FinishSync{action.node})) {
     held_syncs_.erase(action.node);
     return true;
@@ -341,7 +344,7 @@ bool ScenarioDriver::Perform(const scenario::Sync& action, std::size_t, RunContr
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Hold& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Hold& action, std::size_t, CheckedRun& run) {
   if (!AcceptsFaults(run)) return false;
   if (run.Do(HoldSync{action.node, action.sync})) {
     held_syncs_.insert(action.node);
@@ -351,7 +354,7 @@ bool ScenarioDriver::Perform(const scenario::Hold& action, std::size_t, RunContr
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t index, CheckedRun& run) {
   const std::uint32_t first =
       scenario_->first_version == 0 ? vocabulary_.versions.newest : scenario_->first_version;
   std::uint32_t& version = versions_.try_emplace(action.node, first).first->second;
@@ -367,13 +370,13 @@ bool ScenarioDriver::Perform(const scenario::Upgrade& action, std::size_t index,
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Clock& action, std::size_t, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Clock& action, std::size_t, CheckedRun& run) {
   if (run.Do(SetClock{action.node, action.reads})) return true;
   why_ = "a clock can be set to at most 2^61 microseconds";
   return false;
 }
 
-bool ScenarioDriver::Perform(const scenario::Check& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Check& action, std::size_t index, CheckedRun& run) {
   if (tolerant_) return true;
   if (!run.IsUp(action.node)) {
     result_.remarks.push_back(action.node.ToString() +
@@ -387,12 +390,12 @@ bool ScenarioDriver::Perform(const scenario::Check& action, std::size_t index, R
 }
 
 bool ScenarioDriver::Perform(const scenario::CheckThat& action, std::size_t index,
-                             RunControl& run) {
+                             CheckedRun& run) {
   if (!tolerant_) conditions_.Check(index, action.condition, run);
   return true;
 }
 
-bool ScenarioDriver::Perform(const scenario::Never& action, std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(const scenario::Never& action, std::size_t index, CheckedRun& run) {
   if (tolerant_) return true;
   conditions_.Forbid(index, action, run);
   if (const scenario::Step& step = scenario_->steps[index]; !step.with_roles.empty()) {

@@ -10,6 +10,7 @@
 #include "stampede/scenarios/internal/continuation.h"
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/internal/state_check.h"
+#include "stampede/scenarios/run_values.h"
 #include "stampede/sim/engine/event_queue.h"
 
 namespace stampede {
@@ -134,13 +135,13 @@ ScenarioDriver::ScenarioDriver(std::shared_ptr<const scenario::Scenario> scenari
                                const Vocabulary& vocabulary, bool tolerant)
     : scenario_(std::move(scenario)), vocabulary_(vocabulary), tolerant_(tolerant) {}
 
-ScenarioAdversary& ScenarioDriver::AdversaryOf(RunControl& run) {
-  auto* continued = dynamic_cast<internal::ContinuedAdversary*>(&run.adversary());
+ScenarioAdversary& ScenarioDriver::AdversaryOf(CheckedRun& run) {
+  auto* continued = dynamic_cast<internal::ContinuedAdversary*>(&run.adversary().get());
   return continued != nullptr ? continued->of_scenario()
-                              : static_cast<ScenarioAdversary&>(run.adversary());
+                              : static_cast<ScenarioAdversary&>(run.adversary().get());
 }
 
-bool ScenarioDriver::Cast(std::size_t index, const RunControl& run) {
+bool ScenarioDriver::Cast(std::size_t index, const CheckedRun& run) {
   const scenario::Step& step = scenario_->steps[index];
   if (step.with_roles.empty()) return true;
   auto action = cast_.ActionOf(step, Draw(scenario_->entropy_salt, index), vocabulary_, run);
@@ -158,7 +159,7 @@ const scenario::Action& ScenarioDriver::ActionOf(std::size_t index) const {
   return cast == cast_actions_.end() ? scenario_->steps[index].action : cast->second;
 }
 
-bool ScenarioDriver::Perform(std::size_t index, RunControl& run) {
+bool ScenarioDriver::Perform(std::size_t index, CheckedRun& run) {
   effects_.OnBegin(index, run);
   const bool did =
       Cast(index, run) &&
@@ -168,7 +169,7 @@ bool ScenarioDriver::Perform(std::size_t index, RunControl& run) {
 }
 
 // The run advances only inside this function, so the listener gets all of its hits.
-DriverAct ScenarioDriver::Next(RunControl& run) {
+DriverAct ScenarioDriver::Next(CheckedRun& run) {
   if (is_ending_) return ContinueEnding(run);
   if (std::exchange(result_.ran_on, false)) result_.open_at_end.clear();
   std::optional<internal::StepEffects::Listening> listening;
@@ -209,7 +210,7 @@ DriverAct ScenarioDriver::Next(RunControl& run) {
   return DriverAct::kActed;
 }
 
-bool ScenarioDriver::BeginsExam(RunControl& run) {
+bool ScenarioDriver::BeginsExam(CheckedRun& run) {
   if (!has_exam_ || std::exchange(has_tried_exam_, true)) return false;
   if (run.Do(BeginExam{})) return true;
   // The settings of a run on a slow network have no such check, by design.
@@ -222,7 +223,7 @@ bool ScenarioDriver::BeginsExam(RunControl& run) {
 }
 
 // All steps are done. A `never` may still have to watch.
-DriverAct ScenarioDriver::Linger(RunControl& run) {
+DriverAct ScenarioDriver::Linger(CheckedRun& run) {
   if (run.now() >= conditions_.watched_until())
     return BeginsEnding(run) ? DriverAct::kActed : DriverAct::kDone;
   deadline_ = conditions_.watched_until();
@@ -230,7 +231,7 @@ DriverAct ScenarioDriver::Linger(RunControl& run) {
   return DriverAct::kActed;
 }
 
-void ScenarioDriver::AfterStep(RunControl& run) {
+void ScenarioDriver::AfterStep(CheckedRun& run) {
   if (byzantine_effects_.has_value() && run.steps() > 0 && run.steps() != seen_steps_)
     byzantine_effects_->OnNodeStep(*scenario_, vocabulary_, run, result_);
   if (is_ending_) {
@@ -255,7 +256,7 @@ bool ScenarioDriver::HasFailed() {
   return true;
 }
 
-ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run) {
+ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, CheckedRun& run) {
   if (outcome.violation.has_value() && next_in_order_ < in_order_.size()) {
     done_[in_order_[next_in_order_]] = true;  // the run had reached this step
   }
@@ -300,7 +301,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
         "The condition of " + ShowPlaceOfStep(*scenario_, step) + " held while " + field +
         " did not exist, so that field was not compared."));
   }
-  if (const auto cut = spared_.find(run.cause().packed_name);
+  if (const auto cut = spared_.find(run.world().cause().packed_name);
       cut != spared_.end() && !result_.stuck.empty()) {
     result_.stuck += ". " + ShowInputName(cut->first, vocabulary_) +
                      " was in flight before the cut of " +
@@ -321,7 +322,7 @@ ScenarioResult ScenarioDriver::Result(const RunOutcome& outcome, RunControl& run
                            .details = {},
                            .step = outcome.steps,
                            .at = outcome.end,
-                           .node = run.latest_node(),
+                           .node = run.world().latest_node(),
                            .kind = KindOfFailedStep(*scenario_, result_.stuck_at)};
   }
   return std::move(result_);
@@ -346,7 +347,7 @@ void ScenarioDriver::RequireChecks() {
 }
 
 // Lists the steps that had no effect, and those that the run did not reach.
-void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
+void ScenarioDriver::ListSteps(bool went_well, CheckedRun& run) {
   std::vector<bool> ahead(done_.size());
   for (std::size_t i = next_in_order_; i < in_order_.size(); ++i) ahead[in_order_[i]] = true;
   for (const auto& [when, due] : due_) {
@@ -375,7 +376,7 @@ void ScenarioDriver::ListSteps(bool went_well, RunControl& run) {
   }
 }
 
-void ScenarioDriver::ListIneffectiveSteps(bool went_well, RunControl& run) {
+void ScenarioDriver::ListIneffectiveSteps(bool went_well, CheckedRun& run) {
   effects_.OnTime(run.now());
   bool has_begun = false;
   for (std::size_t i = 0; i < done_.size(); ++i) {
@@ -397,7 +398,7 @@ void ScenarioDriver::ListIneffectiveSteps(bool went_well, RunControl& run) {
 }
 
 // Files each step under its trigger, and sets up the steps that apply from the start.
-void ScenarioDriver::Arrange(RunControl& run) {
+void ScenarioDriver::Arrange(CheckedRun& run) {
   const auto& steps = scenario_->steps;
   ScenarioAdversary& adversary = AdversaryOf(run);
   done_.assign(steps.size(), false);
@@ -453,7 +454,7 @@ void ScenarioDriver::NoteTriggeredInvocations() {
 }
 
 // Executes one step or fault end that is due now. Returns whether there was one.
-bool ScenarioDriver::DoDue(RunControl& run) {
+bool ScenarioDriver::DoDue(CheckedRun& run) {
   if (due_.empty() || due_.begin()->first.first > run.now()) return false;
   const Due due = due_.begin()->second;
   due_.erase(due_.begin());
@@ -476,7 +477,7 @@ bool ScenarioDriver::DoDue(RunControl& run) {
 }
 
 // Whether the wait of step `index` is over. If the wait has timed out, why_ gives the reason.
-bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, RunControl& run) {
+bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, CheckedRun& run) {
   if (begins && !Cast(index, run)) return tolerant_;
   const scenario::Action& action = ActionOf(index);
   if (const auto* wait = std::get_if<scenario::Run>(&action)) {
@@ -499,7 +500,7 @@ bool ScenarioDriver::IsWaitOver(std::size_t index, bool begins, RunControl& run)
 
 // Heals the run. Then waits until it has settled, also with the operations that triggers are yet to
 // invoke. A trigger that is not due may never come, so it gets no more than the liveness bound.
-bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
+bool ScenarioDriver::IsSettled(bool begins, CheckedRun& run) {
   if (begins) {
     run.Do(HealAll{});
     settling_since_ = run.now();
@@ -507,7 +508,7 @@ bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
   deadline_ = Time(Scheduled::kMostTime);
   if (!run.settled()) return false;
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
-    if (!run.IsWaiting(client)) continue;
+    if (!run.world().IsWaiting(client)) continue;
     const std::string remark =
         NodeId::Client(client).ToString() +
         " got no response, and no invariant requires one under these faults.";
@@ -527,7 +528,7 @@ bool ScenarioDriver::IsSettled(bool begins, RunControl& run) {
 }
 
 // Executes the current in-order step, or continues its wait.
-ScenarioDriver::Progress ScenarioDriver::RunNextStep(RunControl& run) {
+ScenarioDriver::Progress ScenarioDriver::RunNextStep(CheckedRun& run) {
   const std::size_t index = in_order_[next_in_order_];
   const scenario::Action& action = scenario_->steps[index].action;
   const bool begins = !std::exchange(waiting_, true);
@@ -579,44 +580,44 @@ bool ScenarioDriver::CrashesNext() const {
 
 // In an exact schedule, the syncs of one step complete before the next step, unless that is a
 // crash.
-void ScenarioDriver::DrainDisks(RunControl& run) const {
+void ScenarioDriver::DrainDisks(CheckedRun& run) const {
   if (has_healed_all_ && !has_healed_permanently_) return;
   if (scenario_->manual_timers && scenario_->manual_delivery) run.DrainDisks();
 }
 
 // Advances the run by one step, or up to the next due step or deadline.
-void ScenarioDriver::Wait(RunControl& run) {
+void ScenarioDriver::Wait(CheckedRun& run) {
   Time end = std::min(Time(Scheduled::kMostTime), deadline_);
   if (!due_.empty()) end = std::min(end, due_.begin()->first.first);
   run.Wait(end);
 }
 
 // Schedules the scenario's steps that the latest step of a node has triggered.
-void ScenarioDriver::NoticeStep(RunControl& run) {
+void ScenarioDriver::NoticeStep(CheckedRun& run) {
   seen_steps_ = run.steps();
   latest_step_at_ = run.now();
   conditions_.NoticeStep(run);
   effects_.OnNodeStep(run);
   NoteDuplicate(run);
-  const auto [first, last] = after_input_.equal_range(run.cause().packed_name);
+  const auto [first, last] = after_input_.equal_range(run.world().cause().packed_name);
   for (auto i = first; i != last; ++i) {
     const auto& trigger = std::get<scenario::AfterInput>(scenario_->steps[i->second].trigger);
     Schedule(i->second, trigger.plus, run);
   }
-  if (crashes_in_.empty() || run.IsUp(run.latest_node())) return;
-  const auto [first_crash, last_crash] = crashes_in_.equal_range(run.cause().packed_name);
+  if (crashes_in_.empty() || run.IsUp(run.world().latest_node())) return;
+  const auto [first_crash, last_crash] = crashes_in_.equal_range(run.world().cause().packed_name);
   for (auto i = first_crash; i != last_crash; ++i) {
     armed_.erase(i->second);
     const auto& crash = std::get<scenario::Crash>(ActionOf(i->second));
-    if (crash.node != run.latest_node()) continue;
+    if (crash.node != run.world().latest_node()) continue;
     effects_.Touch({i->second});
     AwaitEndOf(i->second, crash.span, run);
   }
 }
 
-void ScenarioDriver::NoteDuplicate(RunControl& run) {
-  if (!effects_.is_on() || !IsNameOfMessage(run.cause().packed_name)) return;
-  MessageName original = MessageName::Unpack(run.cause().packed_name);
+void ScenarioDriver::NoteDuplicate(CheckedRun& run) {
+  if (!effects_.is_on() || !IsNameOfMessage(run.world().cause().packed_name)) return;
+  MessageName original = MessageName::Unpack(run.world().cause().packed_name);
   if (std::exchange(original.copy, 0) == 0) return;
   for (const auto& [number, rule] : rules_) {
     if (rule.duplicates.has_value() && rule.duplicates->Matches(original) &&
@@ -626,17 +627,17 @@ void ScenarioDriver::NoteDuplicate(RunControl& run) {
 }
 
 // Whether all answers so far are as expected. A wrong answer makes the scenario stuck.
-bool ScenarioDriver::AnswersFit(RunControl& run) {
+bool ScenarioDriver::AnswersFit(CheckedRun& run) {
   if (unanswered_.empty()) return true;
-  for (const auto answered = run.answered(); seen_answers_ < answered.size();) {
-    const RunControl::Answered& answer = answered[seen_answers_++];
-    const auto asked = unanswered_.find({answer.client, answer.number});
+  while (const auto answer = NextAnswer(run, seen_events_)) {
+    seen_events_ = answer->place + 1;
+    const auto asked = unanswered_.find({answer->client, answer->number});
     if (asked == unanswered_.end()) continue;
     const std::size_t index = asked->second;
     unanswered_.erase(asked);
     const auto& invoke = std::get<scenario::Invoke>(scenario_->steps[index].action);
     const Json is = *ParseJson(*invoke.answers);
-    const Json found = *ParseJson(run.Answer(answer));
+    const Json found = *ParseJson(AnswerAsJson(run, *answer));
     const std::string misfits =
         internal::Misfits(is, found, invoke.client.ToString() + "'s answer");
     result_.checked[index] = JsonLine(internal::FoundFor(is, found));
@@ -648,7 +649,7 @@ bool ScenarioDriver::AnswersFit(RunControl& run) {
   return true;
 }
 
-void ScenarioDriver::Finished(std::size_t index, RunControl& run) {
+void ScenarioDriver::Finished(std::size_t index, CheckedRun& run) {
   done_[index] = true;
   const std::string& name = scenario_->steps[index].name;
   if (name.empty()) return;

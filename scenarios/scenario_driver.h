@@ -18,7 +18,7 @@
 #include "stampede/scenarios/internal/step_effects.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -48,8 +48,8 @@ class ScenarioDriver final : public RunDriver {
   std::unique_ptr<RunDriver> Clone() const override {
     return std::make_unique<ScenarioDriver>(*this);
   }
-  DriverAct Next(RunControl& run) override;
-  void AfterStep(RunControl& run) override;
+  DriverAct Next(CheckedRun& run) override;
+  void AfterStep(CheckedRun& run) override;
   bool in_charge() const override { return true; }
 
   // Makes Result() list the ineffective steps. REQUIRES: the run has taken no step.
@@ -59,7 +59,7 @@ class ScenarioDriver final : public RunDriver {
   }
 
   // The result of the scenario, after the run has ended with `outcome`.
-  ScenarioResult Result(const RunOutcome& outcome, RunControl& run);
+  ScenarioResult Result(const RunOutcome& outcome, CheckedRun& run);
 
  private:
   struct Due {  // a step, or the end of a fault
@@ -73,112 +73,112 @@ class ScenarioDriver final : public RunDriver {
     std::optional<MessagePattern> duplicates = {};
   };
 
-  static ScenarioAdversary& AdversaryOf(RunControl& run);
+  static ScenarioAdversary& AdversaryOf(CheckedRun& run);
 
-  void Arrange(RunControl& run);
+  void Arrange(CheckedRun& run);
   void NoteTriggeredInvocations();
-  void ArmNamed(const scenario::OnMessages& on, std::size_t index, RunControl& run);
+  void ArmNamed(const scenario::OnMessages& on, std::size_t index, CheckedRun& run);
   bool AddRule(const scenario::OnMessages& on, std::size_t message, bool every, std::size_t index,
-               RunControl& run);
-  void CutWhatIsInFlight(const scenario::Inject& action, std::size_t index, RunControl& run);
-  bool DoDue(RunControl& run);
+               CheckedRun& run);
+  void CutWhatIsInFlight(const scenario::Inject& action, std::size_t index, CheckedRun& run);
+  bool DoDue(CheckedRun& run);
   enum class Progress { kDone, kWaits, kStuck };
-  Progress RunNextStep(RunControl& run);
-  bool IsWaitOver(std::size_t index, bool begins, RunControl& run);
-  bool IsSettled(bool begins, RunControl& run);
+  Progress RunNextStep(CheckedRun& run);
+  bool IsWaitOver(std::size_t index, bool begins, CheckedRun& run);
+  bool IsSettled(bool begins, CheckedRun& run);
   bool CrashesNext() const;
-  void DrainDisks(RunControl& run) const;
-  void Wait(RunControl& run);
-  void NoticeStep(RunControl& run);
+  void DrainDisks(CheckedRun& run) const;
+  void Wait(CheckedRun& run);
+  void NoticeStep(CheckedRun& run);
   bool HasFailed();
-  bool BeginsExam(RunControl& run);
-  DriverAct Linger(RunControl& run);
+  bool BeginsExam(CheckedRun& run);
+  DriverAct Linger(CheckedRun& run);
   void RequireChecks();
-  void ListSteps(bool went_well, RunControl& run);
-  void ListIneffectiveSteps(bool went_well, RunControl& run);
-  bool AnswersFit(RunControl& run);
-  void Finished(std::size_t index, RunControl& run);
-  void Schedule(std::size_t index, Duration plus, RunControl& run) {
+  void ListSteps(bool went_well, CheckedRun& run);
+  void ListIneffectiveSteps(bool went_well, CheckedRun& run);
+  bool AnswersFit(CheckedRun& run);
+  void Finished(std::size_t index, CheckedRun& run);
+  void Schedule(std::size_t index, Duration plus, CheckedRun& run) {
     due_.emplace(std::pair(run.now() + plus, sequence_++), Due{index, 0});
   }
 
   // Gives the roles of the step to replicas. Returns false, with the reason in why_, if nobody has
   // one.
-  bool Cast(std::size_t index, const RunControl& run);
+  bool Cast(std::size_t index, const CheckedRun& run);
   const scenario::Action& ActionOf(std::size_t index) const;
-  bool Perform(std::size_t index, RunControl& run);
+  bool Perform(std::size_t index, CheckedRun& run);
 
   // Perform the action of step `index`. On failure they return false, with the reason in why_.
-  bool Perform(const scenario::Invoke& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Fire& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::OnMessages& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Inject& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Crash& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Entropy& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Restart& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Sync& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Clock& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Hold& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Automatic& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Upgrade& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Resume& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Heal& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::EndRule& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Check& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::CheckThat& action, std::size_t index, RunControl& run);
-  bool Perform(const scenario::Never& action, std::size_t index, RunControl& run);
+  bool Perform(const scenario::Invoke& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Fire& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::OnMessages& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Inject& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Crash& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Entropy& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Restart& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Sync& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Clock& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Hold& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Automatic& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Upgrade& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Resume& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Heal& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::EndRule& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Check& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::CheckThat& action, std::size_t index, CheckedRun& run);
+  bool Perform(const scenario::Never& action, std::size_t index, CheckedRun& run);
   // These three actions only wait. IsWaitOver() handles them in order, so they come here only with
   // a trigger. A wait of no time only gives the trigger a name.
-  bool Perform(const scenario::Run& wait, std::size_t, RunControl&) {
+  bool Perform(const scenario::Run& wait, std::size_t, CheckedRun&) {
     return wait.span == Duration() || RefuseTriggeredWait();
   }
-  bool Perform(const scenario::Until&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
-  bool Perform(const scenario::Settle&, std::size_t, RunControl&) { return RefuseTriggeredWait(); }
+  bool Perform(const scenario::Until&, std::size_t, CheckedRun&) { return RefuseTriggeredWait(); }
+  bool Perform(const scenario::Settle&, std::size_t, CheckedRun&) { return RefuseTriggeredWait(); }
   bool RefuseTriggeredWait();
   // False after healing, with the reason in why_: the World no longer asks its adversary.
-  bool AcceptsFaults(const RunControl& run);
+  bool AcceptsFaults(const CheckedRun& run);
 
   bool ActOn(const scenario::OnMessages& action, std::size_t message, std::size_t index,
-             RunControl& run);
+             CheckedRun& run);
   // Applies the adversary's active faults to the run now, plus `instant` once if it is not null.
-  void ApplyFaults(const TimedFault* instant, RunControl& run);
+  void ApplyFaults(const TimedFault* instant, CheckedRun& run);
   static std::vector<MessageName> InFlight(const MessagePattern& pattern, bool held_only,
-                                           const RunControl& run);
+                                           const CheckedRun& run);
   // The messages in flight that this message of the step stands for.
   std::vector<MessageName> Candidates(const scenario::OnMessages& action, std::size_t message,
-                                      RunControl& run);
+                                      CheckedRun& run);
 
   // The end of faults: see ending_faults.cc.
-  bool IsActive(std::size_t rule, RunControl& run) const;
+  bool IsActive(std::size_t rule, CheckedRun& run) const;
   // These two return whether they ended anything.
-  bool EndRules(absl::FunctionRef<bool(const Rule&)> matches, RunControl& run);
-  bool HealEverything(bool is_permanent, RunControl& run);
+  bool EndRules(absl::FunctionRef<bool(const Rule&)> matches, CheckedRun& run);
+  bool HealEverything(bool is_permanent, CheckedRun& run);
   bool HoldsTimersOrSyncs() const;
-  void MakeTimersAndSyncsAutomatic(RunControl& run);
-  void AwaitEndOf(std::size_t index, std::optional<Duration> span, const RunControl& run);
-  bool IsInForce(std::size_t index, RunControl& run) const;
+  void MakeTimersAndSyncsAutomatic(CheckedRun& run);
+  void AwaitEndOf(std::size_t index, std::optional<Duration> span, const CheckedRun& run);
+  bool IsInForce(std::size_t index, CheckedRun& run) const;
   // Whether `settle` or the end of the file must wait for a step whose time is known, or for the
   // end of a `for`, or for a message that a step has postponed. If so, sets deadline_.
-  bool WaitsForTimeline(RunControl& run);
+  bool WaitsForTimeline(CheckedRun& run);
   // The same for the responses to operations that no wait has followed.
-  bool WaitsForResponses(const RunControl& run);
-  void NotePostponedMessages(RunControl& run);
+  bool WaitsForResponses(const CheckedRun& run);
+  void NotePostponedMessages(CheckedRun& run);
   // A duplicate has an effect when it arrives.
-  void NoteDuplicate(RunControl& run);
+  void NoteDuplicate(CheckedRun& run);
 
   // After the last step: see scenario_ending.cc.
   // Whether the file itself asks for healing after its last step.
-  bool SettlesAtEnd(const RunControl& run) const {
+  bool SettlesAtEnd(const CheckedRun& run) const {
     return tolerant_ || run.settings().demand_progress || has_exam_;
   }
-  bool WaitsForRandomFaults(const RunControl& run);
-  std::string WhatIsOpen(const RunControl& run) const;
+  bool WaitsForRandomFaults(const CheckedRun& run);
+  std::string WhatIsOpen(const CheckedRun& run) const;
   // Whether the client has given up its last operation, and would not ask again by itself.
-  bool NeedsRetry(std::uint16_t client, const RunControl& run) const;
-  void RetryLastOperations(RunControl& run);
-  void RemarkOnAbandonedOperations(const RunControl& run);
-  bool BeginsEnding(RunControl& run);
-  DriverAct ContinueEnding(RunControl& run);
+  bool NeedsRetry(std::uint16_t client, const CheckedRun& run) const;
+  void RetryLastOperations(CheckedRun& run);
+  void RemarkOnAbandonedOperations(const CheckedRun& run);
+  bool BeginsEnding(CheckedRun& run);
+  DriverAct ContinueEnding(CheckedRun& run);
 
   // Flexible replay: see flexible_replay.cc.
   bool skips() const { return tolerant_ || scenario_->flexible.has_value(); }
@@ -186,14 +186,14 @@ class ScenarioDriver final : public RunDriver {
   // Whether the scenario's variation makes this choice at the current action.
   bool Varies(std::string_view choice) const;
   // Deliver messages of types that the scenario does not name, first between the ends of the link.
-  bool FlowOne(const MessagePattern& near, RunControl& run) const;
-  void FlowAll(const MessagePattern& link, RunControl& run) const;
+  bool FlowOne(const MessagePattern& near, CheckedRun& run) const;
+  void FlowAll(const MessagePattern& link, CheckedRun& run) const;
   // Lets other things happen until an action, which waits for the sender of `wanted`, is possible.
   bool Unblock(const MessagePattern& wanted, absl::FunctionRef<bool()> is_possible,
-               RunControl& run);
-  bool Nudge(const MessagePattern& wanted, std::uint64_t attempt, RunControl& run) const;
+               CheckedRun& run);
+  bool Nudge(const MessagePattern& wanted, std::uint64_t attempt, CheckedRun& run) const;
   // Delivers the message on an ordered link, after those that are ahead of it.
-  bool DeliverBehindOthers(const MessageName& name, RunControl& run) const;
+  bool DeliverBehindOthers(const MessageName& name, CheckedRun& run) const;
   bool CrashesNow() const;
   void CountAction(bool did);
 
@@ -233,7 +233,7 @@ class ScenarioDriver final : public RunDriver {
   std::map<std::uint16_t, std::uint64_t> asked_;  // operations given so far, by client
   // Steps whose operation must be answered, by client and number of the operation.
   std::map<std::pair<std::uint16_t, std::uint64_t>, std::size_t> unanswered_;
-  std::size_t seen_answers_ = 0;
+  std::size_t seen_events_ = 0;  // of the clients' history
   internal::RoleCast cast_;
   std::map<std::size_t, scenario::Action> cast_actions_;  // by step
   std::map<std::uint64_t, std::size_t> spared_;  // by message in flight: the step that cut its link

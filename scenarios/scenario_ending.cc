@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "stampede/scenarios/run_values.h"
 #include "stampede/scenarios/scenario_driver.h"
 
 namespace stampede {
@@ -32,7 +33,7 @@ bool ChecksEnding(const scenario::Scenario& scenario) {
 
 // `result_.ran_on` lets a violation be excused, so it is set only if nothing but this wait keeps
 // the run going.
-bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
+bool ScenarioDriver::WaitsForRandomFaults(const CheckedRun& run) {
   if (!scenario_->random.has_value() || run.healed() || has_healed_all_ ||
       scenario_->manual_delivery)
     return false;
@@ -47,24 +48,26 @@ bool ScenarioDriver::WaitsForRandomFaults(const RunControl& run) {
 }
 
 // This depends only on the state of the run, so no further step can take a demand away.
-std::string ScenarioDriver::WhatIsOpen(const RunControl& run) const {
+std::string ScenarioDriver::WhatIsOpen(const CheckedRun& run) const {
   if (scenario_->manual_delivery && !has_healed_all_ && !run.healed())
     return "";  // the file holds every message
   const bool has_settled = run.healed() && run.settled();
   for (std::uint16_t client = 0; client < scenario_->clients; ++client) {
-    if (has_settled ? NeedsRetry(client, run) : run.HasWork(client) || run.HasGivenUp(client))
+    if (has_settled
+            ? NeedsRetry(client, run)
+            : run.world().workload().HasWork(client) || run.world().workload().HasGivenUp(client))
       return NodeId::Client(client).ToString() + " had no response";
   }
   return has_settled ? "" : "the cluster had not settled";
 }
 
 // Clients do not insist while a step may still look at the nodes.
-bool ScenarioDriver::NeedsRetry(std::uint16_t client, const RunControl& run) const {
-  return !run.settings().insist && last_operations_.contains(client) && run.HasGivenUp(client) &&
-         !run.HasWork(client);
+bool ScenarioDriver::NeedsRetry(std::uint16_t client, const CheckedRun& run) const {
+  return !run.settings().insist && last_operations_.contains(client) &&
+         run.world().workload().HasGivenUp(client) && !run.world().workload().HasWork(client);
 }
 
-void ScenarioDriver::RetryLastOperations(RunControl& run) {
+void ScenarioDriver::RetryLastOperations(CheckedRun& run) {
   for (std::uint16_t client = 0; client < scenario_->clients && !run.ended(); ++client) {
     if (!NeedsRetry(client, run)) continue;
     run.Do(InvokeOperation{NodeId::Client(client), last_operations_.extract(client).mapped(), {}});
@@ -74,10 +77,11 @@ void ScenarioDriver::RetryLastOperations(RunControl& run) {
 }
 
 // A correct system may drop a single request, so this is no verdict.
-void ScenarioDriver::RemarkOnAbandonedOperations(const RunControl& run) {
-  if (run.answered().empty()) return;  // the answers may not have been kept
-  for (const RunControl::Answered& one : run.answered())
-    invoked_after_healing_.erase({one.client, one.number});
+void ScenarioDriver::RemarkOnAbandonedOperations(const CheckedRun& run) {
+  auto answer = NextAnswer(run, 0);
+  if (!answer.has_value()) return;  // the answers may not have been kept
+  for (; answer.has_value(); answer = NextAnswer(run, answer->place + 1))
+    invoked_after_healing_.erase({answer->client, answer->number});
   for (const auto& [client, number] : invoked_after_healing_) {
     if (number == asked_[client]) continue;
     result_.remarks.push_back(NodeId::Client(client).ToString() + "#" + std::to_string(number) +
@@ -88,7 +92,7 @@ void ScenarioDriver::RemarkOnAbandonedOperations(const RunControl& run) {
 }
 
 // The file's conditions are over by then. What they would see later is not what they were about.
-bool ScenarioDriver::BeginsEnding(RunControl& run) {
+bool ScenarioDriver::BeginsEnding(CheckedRun& run) {
   const std::string open = WhatIsOpen(run);
   if (open.empty()) return false;
   result_.open_at_end = open;
@@ -103,7 +107,7 @@ bool ScenarioDriver::BeginsEnding(RunControl& run) {
   return true;
 }
 
-DriverAct ScenarioDriver::ContinueEnding(RunControl& run) {
+DriverAct ScenarioDriver::ContinueEnding(CheckedRun& run) {
   AfterStep(run);
   if (!AnswersFit(run)) return DriverAct::kStuck;
   RetryLastOperations(run);

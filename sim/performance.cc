@@ -15,7 +15,7 @@ Latencies Latencies::Of(std::vector<Duration> spans) {
 }
 
 Performance Performance::Of(const CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   Performance measured;
   measured.has_load = world.settings().workload.load.has_value() ? kWholeLoad : kNoLoad;
   measured.operations = world.workload().operations();

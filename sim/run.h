@@ -4,10 +4,10 @@
 #define STAMPEDE_SIM_RUN_H_
 
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 #include "stampede/sim/engine/checked_run.h"
-#include "stampede/sim/run_control.h"
 #include "stampede/sim/run_outcome.h"
 #include "stampede/sim/typed/protocol_checks.h"
 #include "stampede/sim/world.h"
@@ -31,16 +31,18 @@ namespace stampede {
 template <class P, class Checks>
 class Run : public CheckedRun {
  public:
-  Run() { Attach(world_, checks_); }
-  Run(const Run& other) : CheckedRun(other), checks_(other.checks_), world_(other.world_) {
-    Attach(world_, checks_);
-  }
+  Run() : CheckedRun(std::make_unique<World<P>>(), std::make_unique<TypedChecks>()) {}
+  Run(const Run& other)
+      : CheckedRun(other, std::make_unique<World<P>>(other.world()),
+                   std::make_unique<TypedChecks>(other.checks())) {}
   Run& operator=(const Run&) = delete;
   ~Run() override = default;
 
   // Set the checks before Start(). The run owns its adversary, checks and driver.
-  Checks& checks() { return checks_.get(); }
-  const Checks& checks() const { return checks_.get(); }
+  Checks& checks() { return static_cast<TypedChecks&>(CheckedRun::checks()).get(); }
+  const Checks& checks() const {
+    return static_cast<const TypedChecks&>(CheckedRun::checks()).get();
+  }
 
   // REQUIRES: Validate(options) is OK.
   void Start(const RunOptions<P>& options, std::uint64_t seed) {
@@ -48,18 +50,17 @@ class Run : public CheckedRun {
   }
   bool Invoke(const InvokeOperation& command, OperationOf<P> operation) {
     return CheckedRun::Invoke(command, [&] {
-      ProtocolNodes<P>::Of(world_.nodes())
+      ProtocolNodes<P>::Of(mutable_world().nodes())
           .workload()
           .Enqueue(command.client.index(), std::move(operation));
     });
   }
 
-  const World<P>& world() const { return world_; }
-  World<P>& mutable_world() { return world_; }
+  const World<P>& world() const { return static_cast<const World<P>&>(CheckedRun::world()); }
+  World<P>& mutable_world() { return static_cast<World<P>&>(CheckedRun::world()); }
 
  private:
-  ProtocolChecks<P, Checks> checks_;
-  World<P> world_;
+  using TypedChecks = ProtocolChecks<P, Checks>;
 };
 
 }  // namespace stampede

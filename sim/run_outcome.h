@@ -62,14 +62,6 @@ struct RunOutcome {
 inline constexpr std::string_view kLivelockName = "livelock";
 inline constexpr std::string_view kStormName = "storm";
 
-// What a driver did in one call of Next().
-enum class DriverAct : std::uint8_t {
-  kPassed,  // nothing; the run advances by itself
-  kActed,   // the driver executed a command or advanced the run
-  kDone,    // the driver has finished, which ends the run
-  kStuck,   // the driver cannot continue, which ends the run
-};
-
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_RUN_OUTCOME_H_

@@ -58,9 +58,6 @@ class World : public AnyWorld {
     return true;
   }
 
-  void DrainDisks(AfterStep after_step, absl::FunctionRef<bool()> ended) {
-    AnyWorld::DrainDisks([&] { after_step(Nodes::Observe(*this)); }, ended);
-  }
   bool Do(const Command& command, AfterStep after_step) {
     return AnyWorld::Do(command, [&] { after_step(Nodes::Observe(*this)); });
   }

@@ -10,6 +10,7 @@
 #include "stampede/protocols/raft_driver.h"
 #include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/records/record_replay.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -41,7 +42,7 @@ std::set<std::string_view> ServeAndReplay(const Settings& settings, const std::s
   const auto driver = NewProtocolDriver<P>();
   std::set<std::string_view> marks;
   RunOutputs outputs;
-  outputs.on_step = [&](const StepView& step, const RunControl&) {
+  outputs.on_step = [&](const StepView& step, const CheckedRun&) {
     for (const std::uint8_t mark : step.marks) marks.insert(driver->marks()[mark]);
   };
   const auto records = internal::SurveyRecords({cluster.options.record}).value();

@@ -230,7 +230,7 @@ struct Binaries {
   template <class P>
   static constexpr stampede::internal::AdapterTraits<P> StampedeTraits() {
     auto traits = TraitsOfPrograms<P>();
-    traits.syncs_fail = traits.has_sockets = true;
+    traits.syncs_fail = traits.has_sockets = traits.reports_only_start = true;
     traits.kill_processes = &KillProcesses;
     // A shared start has the clocks of the cluster file, so a user who narrows them gets none.
     traits.choose_start = [](std::uint16_t start, RunOptions<P>& options) {

@@ -17,6 +17,7 @@
 #include "stampede/replay/driver/define_checks.h"
 #include "stampede/replay/driver/define_driver.h"
 #include "stampede/replay/process/child_process.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -109,7 +110,7 @@ std::string CauseOfEnd(const SeededRuns& runs, std::uint64_t seed) {
   std::string log;
   RunOutputs outputs;
   outputs.story = [](const std::string&) {};
-  outputs.on_step = [&log](const StepView&, const RunControl&) {
+  outputs.on_step = [&log](const StepView&, const CheckedRun&) {
     const auto run = binaries::LatestStartup();
     if (run != nullptr && !run->logs.empty()) log = run->logs.begin()->second;
   };

@@ -11,6 +11,7 @@
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/hunt_summary.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "tests/command.h"
 
 namespace stampede {
@@ -88,8 +89,8 @@ class WithAllFeatures final : public ProtocolDriver {
   absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const override {
     return real_.Open(choices);
   }
-  absl::StatusOr<std::unique_ptr<AnyRun>> Begin(const RunSpec&, RunStart,
-                                                const std::string&) const override {
+  absl::StatusOr<std::unique_ptr<CheckedRun>> Begin(const RunSpec&, RunStart,
+                                                    const std::string&) const override {
     return absl::UnimplementedError("only the real protocol runs");
   }
   absl::Status CheckOperation(const RunSpec&, const std::string&,

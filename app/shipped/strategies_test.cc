@@ -23,6 +23,7 @@
 #include "stampede/protocols/shipped.h"
 #include "stampede/replay/readable.h"
 #include "stampede/scenarios/scenario.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/role_guess.h"
 
 namespace stampede {
@@ -80,7 +81,7 @@ class Witness final : public RunObserver {
     Note(std::holds_alternative<FireTimer>(command), "a timer before its clock");
     if (const auto* change = std::get_if<ChangeFaults>(&command)) {
       NoteFaults(change->faults);
-      const std::size_t slot = change->faults.slots().SlotOf(run_->latest_node());
+      const std::size_t slot = change->faults.slots().SlotOf(run_->world().latest_node());
       Note(syncs_ && change->faults.node(slot).disk_full, "a disk that stalls as a write begins");
     }
   }
@@ -128,7 +129,7 @@ class Witness final : public RunObserver {
 
   RunSpec spec_;
   SwarmShape shape_;
-  std::unique_ptr<AnyRun> run_;
+  std::unique_ptr<CheckedRun> run_;
   std::map<std::uint8_t, std::pair<int, int>> delays_;
   std::map<std::uint64_t, ReplicaSummary> held_;
   bool syncs_ = false;
@@ -305,7 +306,7 @@ class GuessJudge final : public RunObserver {
   std::array<double, 2> of_others{};
 
  private:
-  const AnyRun* run_ = nullptr;
+  const CheckedRun* run_ = nullptr;
   RoleGuess guess_;
 };
 

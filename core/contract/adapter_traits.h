@@ -82,7 +82,8 @@ struct AdapterTraits {
 
   // --- Reports ---
 
-  bool has_own_summary = true;  // if it has Summarize: the user has written that
+  bool has_own_summary = true;      // if it has Summarize: the user has written that
+  bool reports_only_start = false;  // its summary has only `serving`, once its server has started
   // The summary that checks see lags behind while a node syncs. This one does not.
   Hook<const ReplicaSummary&(const Replica&)> latest_summary = {};
   Hook<bool(const Replica&)> reports_term = {};

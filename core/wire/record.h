@@ -100,7 +100,7 @@ struct RecordedStep {
   using Input =
       std::variant<RecordedBoot, RecordedMessage, RecordedTimer, RecordedSync, RecordedOperation>;
   NodeId node;
-  std::uint32_t digest = 0;  // the lower half of StepView::Text::Digest()
+  std::uint32_t digest = 0;  // the lower half of StepText::Digest()
   std::uint64_t after = 0;   // microseconds since the step before, or since the start
   Input input;
   STAMPEDE_FIELDS(RecordedStep, node, digest, after, input)

@@ -14,6 +14,7 @@
 #include "stampede/protocols/vsr_driver.h"
 #include "stampede/replay/debug/debugger.h"
 #include "stampede/replay/run_source.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "tests/command.h"
 #include "tests/paths.h"
 
@@ -70,7 +71,7 @@ class DebuggedSeed : public testing::TestWithParam<std::uint64_t> {
                             {GetParam(), runs->AdversaryOf(GetParam()), nullptr, nullptr}, "");
     while ((*run)->steps() < step && (*run)->Step()) {
     }
-    return (*run)->fingerprint();
+    return (*run)->world().fingerprint();
   }
   static Debugger NewDebugger() {
     auto recorded = internal::RecordSource(*internal::SourceOfSeed(*Runs(), GetParam()));

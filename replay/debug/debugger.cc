@@ -203,7 +203,7 @@ std::vector<std::string> Debugger::Offered(Offers offers) const {
       words = {"message", "sent", "input", "mark", "invariant", "until",  "received",
                "reached", "is",   "and",   "or",   "not",       "changes"};
       for (const std::string_view status : protocol_.statuses()) words.push_back(AsOneWord(status));
-      for (const auto& [about, text] : here_.run->GhostFacts()) words.push_back(about);
+      for (const auto& [about, text] : here_.run->checks().Describe()) words.push_back(about);
       for (const std::string_view type : protocol_.vocabulary().messages) words.emplace_back(type);
       for (const std::string_view mark : protocol_.marks()) words.push_back(AsOneWord(mark));
       add_nodes(".");

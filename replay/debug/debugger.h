@@ -60,7 +60,7 @@ class Debugger {
   std::vector<std::string> Completions(std::string_view line) const;
 
   std::uint64_t position() const { return here_.step(); }
-  std::uint64_t fingerprint() const { return here_.run->fingerprint(); }
+  std::uint64_t fingerprint() const { return here_.run->world().fingerprint(); }
   RunTimeline& timeline() { return timeline_; }
   // Long-running commands stop as soon as `stop` returns true.
   void StopWhen(std::function<bool()> stop) { stop_ = std::move(stop); }

@@ -7,6 +7,8 @@
 #include "stampede/replay/internal/replayer.h"
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/state_text.h"
+#include "stampede/scenarios/run_values.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -96,16 +98,17 @@ std::string Debugger::ShowEnd() const {
 }
 
 std::string Debugger::Summary(NodeId node) const {
-  const AnyRun& run = *here_.run;
+  const CheckedRun& run = *here_.run;
   const FaultState faults = RecordedAdversaryOf(*here_.run).Now();
   const bool paused = !run.healed() && faults.node(run.slots().SlotOf(node)).paused;
   return (paused ? "paused, " : "") + OwnSummary(node);
 }
 
 std::string Debugger::OwnSummary(NodeId node) const {
-  const AnyRun& run = *here_.run;
+  const CheckedRun& run = *here_.run;
   if (!run.IsUp(node)) return "down";
-  if (node.is_client()) return run.IsWaiting(node.index()) ? "waits for a response" : "idle";
+  if (node.is_client())
+    return run.world().IsWaiting(node.index()) ? "waits for a response" : "idle";
   const ReplicaSummary& summary = run.summaries()[node.index()];
   std::string text = summary.leading ? "primary" : summary.serving ? "serving" : "not serving";
   if (summary.recovering) text += ", recovering";
@@ -115,7 +118,7 @@ std::string Debugger::OwnSummary(NodeId node) const {
 }
 
 Debugger::Answer Debugger::DoWhere(const std::string&) {
-  const AnyRun& run = *here_.run;
+  const CheckedRun& run = *here_.run;
   std::string text = "after " + StepName(position());
   if (!timeline_.changed()) {
     text += " of " + std::to_string(timeline_.recorded().outcome.steps);
@@ -126,8 +129,8 @@ Debugger::Answer Debugger::DoWhere(const std::string&) {
     const NodeId node = slots.IdOf(i);
     text += "  " + node.ToString() + "  " + Summary(node) + "\n";
   }
-  text += "  " + std::to_string(run.in_flight()) + " messages in flight, " +
-          std::to_string(run.held()) + " of them held\n";
+  text += "  " + std::to_string(run.world().network().in_flight()) + " messages in flight, " +
+          std::to_string(run.world().network().held()) + " of them held\n";
   if (timeline_.changed()) {
     text += "  changed by hand: " + std::to_string(here_.by_hand) + " of " +
             std::to_string(timeline_.by_hand().size()) + " so far; " +
@@ -139,7 +142,7 @@ Debugger::Answer Debugger::DoWhere(const std::string&) {
 
 Debugger::Answer Debugger::DoInvariants(const std::string&) {
   std::string text;
-  for (const auto& [about, fact] : here_.run->GhostFacts()) {
+  for (const auto& [about, fact] : here_.run->checks().Describe()) {
     if (!fact.empty()) text += "  " + about + ": " + fact + "\n";
   }
   return text.empty() ? "the invariants keep no state\n" : text;
@@ -179,7 +182,7 @@ Debugger::Answer Debugger::DoState(const std::string& arguments) {
   const auto node = ParseNode(arguments.substr(0, dot));
   if (!node.ok()) return node.status();
   const std::string path = dot < arguments.size() ? arguments.substr(dot + 1) : "";
-  const std::string state = here_.run->StateOf(*node);
+  const std::string state = StateOf(*here_.run, *node);
   const auto shown = ShowState(state, path);
   if (!shown.ok()) return shown.status();
   return arguments + " after " + StepName(position()) + ":\n" + *shown;
@@ -190,7 +193,7 @@ Debugger::Answer Debugger::DoDisk(const std::string& arguments) {
   const auto node = ParseNode(arguments.substr(0, dot));
   if (!node.ok()) return node.status();
   const auto shown =
-      ShowState(here_.run->DiskOf(*node), dot < arguments.size() ? arguments.substr(dot + 1) : "");
+      ShowState(DiskOf(*here_.run, *node), dot < arguments.size() ? arguments.substr(dot + 1) : "");
   if (!shown.ok()) return shown.status();
   internal::UnsyncedWrites unsynced;
   RunTimeline::Point point = timeline_.At(0);
@@ -213,7 +216,7 @@ Debugger::Answer Debugger::DoDiff(const std::string& arguments) {
   const NodeId node = watcher_.NodeOf(step);
   const RunTimeline::Point before = timeline_.At(step - 1);
   const RunTimeline::Point after = timeline_.At(step);
-  const auto changes = StateChanges(before.run->StateOf(node), after.run->StateOf(node));
+  const auto changes = StateChanges(StateOf(*before.run, node), StateOf(*after.run, node));
   std::string text = node.ToString() + " in step " + std::to_string(step) +
                      (changes.empty() ? ": nothing changes\n" : ":\n");
   for (const std::string& change : changes) text += "  " + change + "\n";
@@ -222,9 +225,10 @@ Debugger::Answer Debugger::DoDiff(const std::string& arguments) {
 
 std::vector<Debugger::InFlight> Debugger::MessagesInFlight(const MessagePattern& pattern) const {
   std::vector<InFlight> found;
-  here_.run->ForEachInFlight([&](const MessageName& name, bool held, std::uint64_t sent_in) {
-    if (pattern.Matches(name)) found.push_back({name, held, sent_in});
-  });
+  here_.run->world().network().ForEachInFlight(
+      [&](const MessageName& name, bool held, std::uint64_t sent_in) {
+        if (pattern.Matches(name)) found.push_back({name, held, sent_in});
+      });
   std::sort(found.begin(), found.end(), [](const InFlight& a, const InFlight& b) {
     return std::pair(a.sent_in, a.name.Packed()) < std::pair(b.sent_in, b.name.Packed());
   });
@@ -255,9 +259,9 @@ Debugger::Answer Debugger::DoTimers(const std::string& arguments) {
   }
   const bool manual = here_.run->settings().manual_timers && !here_.run->healed();
   std::string text;
-  here_.run->ForEachTimer([&](NodeId node, std::uint64_t name, Time due) {
+  ForEachTimer(*here_.run, [&](NodeId node, std::uint64_t name, Time due) {
     if (only.has_value() && node != *only) return;
-    const std::string value = here_.run->TimerValue(name);
+    const std::string value = TimerValue(*here_.run, name);
     text += "  " + ShowInputName(name, protocol_.vocabulary()) +
             (value.empty() ? "" : " " + value) +
             (manual ? ", fires only on command\n" : ", due at " + ShowMilliseconds(due) + "\n");

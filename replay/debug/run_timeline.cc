@@ -5,6 +5,7 @@
 
 #include "stampede/core/process/check.h"
 #include "stampede/replay/internal/replayer.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {
@@ -89,7 +90,7 @@ void RunTimeline::DoPending(Point& point) const {
   }
 }
 
-bool RunTimeline::Carry(AnyRun& run, const ByHand& by_hand) const {
+bool RunTimeline::Carry(CheckedRun& run, const ByHand& by_hand) const {
   RecordedDriver& driver = RecordedDriverOf(run);
   driver.Notice(run);
   if (const auto* decide = std::get_if<DecideMessage>(&by_hand.action)) {
@@ -105,7 +106,7 @@ bool RunTimeline::Carry(AnyRun& run, const ByHand& by_hand) const {
 }
 
 // Returns false if the faults would not change, or if the run has healed.
-bool RunTimeline::Carry(AnyRun& run, const DecideFaults& decided) {
+bool RunTimeline::Carry(CheckedRun& run, const DecideFaults& decided) {
   if (run.healed()) return false;
   RecordedAdversary& adversary = RecordedAdversaryOf(run);
   const FaultState before = adversary.Now();

@@ -50,7 +50,7 @@ class RunTimeline {
   // The run after some step, with the first `by_hand` changes applied. A change that causes no step
   // counts as part of the preceding step.
   struct Point {
-    std::unique_ptr<AnyRun> run;
+    std::unique_ptr<CheckedRun> run;
     std::size_t by_hand = 0;
 
     std::uint64_t step() const { return run->steps(); }
@@ -89,8 +89,8 @@ class RunTimeline {
 
  private:
   void DoPending(Point& point) const;
-  bool Carry(AnyRun& run, const ByHand& by_hand) const;
-  static bool Carry(AnyRun& run, const DecideFaults& decided);
+  bool Carry(CheckedRun& run, const ByHand& by_hand) const;
+  static bool Carry(CheckedRun& run, const DecideFaults& decided);
   void MarkFatalStep(const Point& point);
   std::string Key(std::size_t by_hand) const;
   void Keep(const Point& point);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "stampede/sim/engine/checked_run.h"
+
 namespace stampede {
 
 StopCondition StopCondition::StepOf(NodeId node) {
@@ -20,7 +22,7 @@ absl::StatusOr<StopCondition> StopCondition::Parse(std::string_view text,
   return condition;
 }
 
-absl::Status StopCondition::Begin(const AnyRun& run) {
+absl::Status StopCondition::Begin(const CheckedRun& run) {
   for (const NodeId node : watch_.has_value() ? NodesOf(watch_->condition()) : std::vector{node_}) {
     if (!run.slots().Exists(node))
       return absl::InvalidArgumentError("this run has no " + node.ToString());
@@ -31,8 +33,8 @@ absl::Status StopCondition::Begin(const AnyRun& run) {
   return watch_->error().empty() ? absl::OkStatus() : absl::InvalidArgumentError(watch_->error());
 }
 
-bool StopCondition::IsMetByLatestStep(const AnyRun& run) {
-  if (!watch_.has_value()) return run.latest_node() == node_;
+bool StopCondition::IsMetByLatestStep(const CheckedRun& run) {
+  if (!watch_.has_value()) return run.world().latest_node() == node_;
   watch_->NoticeStep(run);
   const bool held = std::exchange(holds_, watch_->Holds(run));
   if (held || !holds_) return false;

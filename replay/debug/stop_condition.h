@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/internal/condition_watch.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -19,9 +19,9 @@ class StopCondition {
   static absl::StatusOr<StopCondition> Parse(std::string_view text, const ProtocolDriver& protocol);
 
   // Starts watching at the run's current step. Fails if a node, field or fact does not exist.
-  absl::Status Begin(const AnyRun& run);
+  absl::Status Begin(const CheckedRun& run);
   // Whether the run's latest step has turned the condition from false to true.
-  bool IsMetByLatestStep(const AnyRun& run);
+  bool IsMetByLatestStep(const CheckedRun& run);
   // After Begin(): whether it holds already.
   bool holds() const { return holds_; }
 

@@ -8,10 +8,10 @@
 
 #include "stampede/core/process/check.h"
 #include "stampede/replay/driver/driver_history.h"
-#include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/scenarios/internal/continuation.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/count_runs.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -35,23 +35,19 @@ class ContinuedWorker final : public RunWorker, public HistorySource {
     STAMPEDE_CHECK(run.ok(), "the run of a seed can be run");
     run_ = *std::move(run);
     RunOutcome outcome = run_->Finish();
-    CountRun(latest(), outcome, totals_);
+    CountRun(*run_, outcome, totals_);
     return outcome;
   }
   const RunTotals& totals() const override { return totals_; }
   std::uint64_t StateFingerprint() const override {
-    return latest().any_world().nodes().StateFingerprint();
+    return run_->world().nodes().StateFingerprint();
   }
-  std::optional<ModelledHistory> LatestHistory() const override {
-    return HistoryForChecker(latest().checks(), latest().any_world().nodes());
-  }
+  std::optional<ModelledHistory> LatestHistory() const override { return HistoryForChecker(*run_); }
 
  private:
-  const OwnedRun& latest() const { return static_cast<const ProtocolRun&>(*run_).checked(); }
-
   const SeededRuns& runs_;
   RunTotals totals_;
-  std::unique_ptr<AnyRun> run_;
+  std::unique_ptr<CheckedRun> run_;
 };
 
 class ContinuedRuns final : public SeededRuns {

@@ -53,10 +53,13 @@ class ProtocolValues final : public AnyValues {
     if (options == nullptr) return absl::OkStatus();
     return ValidateOperation<P>(Options::Of(*options).cluster, operation);
   }
-  void Enqueue(ValueReader& in, std::uint16_t client, AnyNodes& nodes) const override {
+  absl::Status Enqueue(std::string_view json, std::uint16_t client,
+                       AnyNodes& nodes) const override {
     OperationOf<P> operation{};
-    ReadValue(in, operation);
-    Nodes::Of(nodes).workload().Enqueue(client, std::move(operation));
+    absl::Status status =
+        ReadFromText(json, "", [&](ValueReader& in) { ReadValue(in, operation); });
+    if (status.ok()) Nodes::Of(nodes).workload().Enqueue(client, std::move(operation));
+    return status;
   }
   bool KindsDiffer([[maybe_unused]] const AnyOptions& options,
                    [[maybe_unused]] std::uint64_t key) const override {

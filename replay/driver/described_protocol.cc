@@ -8,10 +8,12 @@
 #include "stampede/core/text/suggest.h"
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
-#include "stampede/replay/driver/protocol_run.h"
+#include "stampede/replay/driver/driver_history.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/engine/any_swarm_worker.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -222,7 +224,35 @@ absl::Status CheckOwnersOfDisks(const RunSpec& spec) {
   return status;
 }
 
+class HuntWorker final : public AnySwarmWorker, public HistorySource {
+ public:
+  using AnySwarmWorker::AnySwarmWorker;
+  std::optional<ModelledHistory> LatestHistory() const override {
+    return HistoryForChecker(latest());
+  }
+};
+
+// See RunSpec::disks. REQUIRES: no step has been taken.
+absl::Status GiveDisks(const std::string& disks, CheckedRun& run) {
+  if (disks.empty()) return absl::OkStatus();
+  // The protocol may judge only disks that were read whole.
+  absl::Status valid;
+  for (AnyNodes* nodes : {static_cast<AnyNodes*>(nullptr), &run.world().nodes()}) {
+    auto status = ReadFromText(disks, "/disks",
+                               [&](ValueReader& in) { valid = run.values().GiveDisks(in, nodes); });
+    if (!status.ok()) return status;
+  }
+  return valid.ok() ? valid : absl::InvalidArgumentError("/disks: " + std::string(valid.message()));
+}
+
 }  // namespace
+
+std::unique_ptr<CheckedRun> NewRun(const std::shared_ptr<const ProtocolTable>& table,
+                                   std::unique_ptr<AnyDriverChecks> checks) {
+  return std::make_unique<CheckedRun>(
+      std::make_unique<AnyWorld>(table->nodes.make()), std::move(checks),
+      std::shared_ptr<const AnyValues>(table, table->values.get()), table->nodes.copy);
+}
 
 // --- The protocol --------------------------------------------------------------------------------
 
@@ -379,17 +409,20 @@ absl::StatusOr<std::unique_ptr<SeededRuns>> DescribedProtocol::Open(
                                          std::move(why_no_liveness));
 }
 
-absl::StatusOr<std::unique_ptr<AnyRun>> DescribedProtocol::Begin(
+absl::StatusOr<std::unique_ptr<CheckedRun>> DescribedProtocol::Begin(
     const RunSpec& spec, RunStart start, const std::string& where_config) const {
   const auto options = OptionsOf(spec, where_config);
   if (!options.ok()) return options.status();
   std::unique_ptr<AnyDriverChecks> checks = table_->checks->Clone();
   if (auto status = DisableAll(spec.disabled, *checks); !status.ok()) return status;
   if (auto status = CheckOwnersOfDisks(spec); !status.ok()) return status;
-  auto run = std::make_unique<ProtocolRun>(table_, **options, std::move(checks), std::move(start));
-  if (auto status = spec.disks.empty() ? absl::OkStatus() : run->GiveDisks(spec.disks);
-      !status.ok())
-    return status;
+  auto run = NewRun(table_, std::move(checks));
+  run->adversary() = AnyAdversary(std::move(start.adversary));
+  run->Observe(start.observer);
+  run->SetDriver(std::move(start.driver));
+  const AnyOptions::Shape shape = (*options)->shape();
+  run->Start((*options)->settings(), {shape.replicas, shape.clients}, start.seed);
+  if (auto status = GiveDisks(spec.disks, *run); !status.ok()) return status;
   return run;
 }
 
@@ -435,7 +468,7 @@ DescribedRuns::DescribedRuns(const ProtocolDriver& protocol,
 DescribedRuns::~DescribedRuns() = default;
 
 std::unique_ptr<RunWorker> DescribedRuns::NewWorker() const {
-  return NewHuntWorker(*table_, settings_, checks_->Clone());
+  return std::make_unique<HuntWorker>(settings_, NewRun(table_, checks_->Clone()));
 }
 
 std::unique_ptr<AnyOptions> DescribedRuns::OptionsOf(std::uint64_t seed) const {

@@ -60,11 +60,10 @@ class DescribedProtocol : public ProtocolDriver {
   Duration LivenessBoundOf(const RunSpec& spec) const override;
   std::uint32_t behaviour() const override { return table_->behaviour; }
   std::string usual_config() const override;
-  const ShrinkPlan* shrink_plan() const override { return table_->shrink_plan; }
 
   absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const override;
-  absl::StatusOr<std::unique_ptr<AnyRun>> Begin(const RunSpec& spec, RunStart start,
-                                                const std::string& where_config) const override;
+  absl::StatusOr<std::unique_ptr<CheckedRun>> Begin(const RunSpec& spec, RunStart start,
+                                                    const std::string& where_config) const override;
   absl::Status CheckOperation(const RunSpec& spec, const std::string& operation,
                               const std::string& where) const override;
   SwarmShape ShapeOf(const RunSpec& spec) const override;

@@ -7,23 +7,14 @@
 
 #include "stampede/invariants/linearizability/history_of.h"
 #include "stampede/replay/driver/client_history_text.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
-bool ListAnswers(const AnyDriverChecks& checks, std::size_t& noted,
-                 std::vector<RunControl::Answered>& answers) {
-  const std::optional<std::size_t> events = checks.CountEvents();
-  for (; noted < events.value_or(0); ++noted) {
-    const AnyDriverChecks::Event event = checks.EventAt(noted);
-    if (event.kind == AnyDriverChecks::Event::Kind::kAnswer)
-      answers.push_back({event.client.index(), event.operation.value(), noted});
-  }
-  return events.has_value();
-}
-
-std::string HistoryText(const AnyDriverChecks& checks, const AnyNodes& nodes) {
+std::string HistoryText(const CheckedRun& run) {
+  const auto& checks = static_cast<const AnyDriverChecks&>(run.checks());
   using Kind = AnyDriverChecks::Event::Kind;
-  const auto model = checks.Model(nodes);
+  const auto model = checks.Model(run.world().nodes());
   const auto events = checks.CountEvents();
   if (!events.has_value()) return "";
   if (!model.has_value()) return checks.HistoryOfWorkload();
@@ -43,10 +34,10 @@ std::string HistoryText(const AnyDriverChecks& checks, const AnyNodes& nodes) {
   return text.text();
 }
 
-std::optional<ModelledHistory> HistoryForChecker(const AnyDriverChecks& checks,
-                                                 const AnyNodes& nodes) {
+std::optional<ModelledHistory> HistoryForChecker(const CheckedRun& run) {
+  const auto& checks = static_cast<const AnyDriverChecks&>(run.checks());
   using Kind = AnyDriverChecks::Event::Kind;
-  const auto model = checks.Model(nodes);
+  const auto model = checks.Model(run.world().nodes());
   if (!model.has_value() || !IsCheckedOnline(*model) || !checks.IsChecked(kLinearizabilityName))
     return std::nullopt;
   const std::optional<std::size_t> events = checks.CountEvents();

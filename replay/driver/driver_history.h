@@ -2,27 +2,22 @@
 #ifndef STAMPEDE_REPLAY_DRIVER_DRIVER_HISTORY_H_
 #define STAMPEDE_REPLAY_DRIVER_DRIVER_HISTORY_H_
 
-#include <cstddef>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "stampede/replay/driver/history_source.h"
 #include "stampede/replay/driver/protocol_table.h"
 
 namespace stampede::internal {
 
-// Appends the answers from event number `noted` on, and advances that. Returns false if the start
-// of the history was discarded.
-bool ListAnswers(const AnyDriverChecks& checks, std::size_t& noted,
-                 std::vector<RunControl::Answered>& answers);
+// REQUIRES for both: the run is one of a ProtocolDriver.
 
-// See RunControl::History().
-std::string HistoryText(const AnyDriverChecks& checks, const AnyNodes& nodes);
+// The clients' operations and answers, as the text of a history file. Empty if the protocol does
+// not define how its operations are written in such a file.
+std::string HistoryText(const CheckedRun& run);
 
 // See HistorySource.
-std::optional<ModelledHistory> HistoryForChecker(const AnyDriverChecks& checks,
-                                                 const AnyNodes& nodes);
+std::optional<ModelledHistory> HistoryForChecker(const CheckedRun& run);
 
 }  // namespace stampede::internal
 

@@ -13,6 +13,8 @@
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/applicable_faults.h"
+#include "stampede/replay/driver/driver_history.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/replay/same_finding.h"
@@ -55,7 +57,7 @@ RunOutcome SeededRuns::Record(std::uint64_t seed, const RunOutputs& outputs) con
   recorder.Attach(run->get());
   const RunOutcome outcome = (*run)->Finish();
   recorder.End(outcome);
-  if (outputs.history != nullptr) *outputs.history = (*run)->History();
+  if (outputs.history != nullptr) *outputs.history = internal::HistoryText(**run);
   return outcome;
 }
 
@@ -65,9 +67,9 @@ namespace {
 class StepCollector final : public RunObserver {
  public:
   void OnStep(const StepView& step) override {
-    Json json = *ParseJson(step.TraceLine());
+    Json json = *ParseJson(StepText(step).TraceLine());
     json.erase("fingerprint");
-    json["state"] = *ParseJson(step.text->State());
+    json["state"] = *ParseJson(StepText(step).State());
     steps.push_back(JsonLine(json));
   }
   std::vector<std::string> steps;
@@ -188,7 +190,7 @@ absl::StatusOr<RunSpec> SpecOfScenario(const ProtocolDriver& protocol,
   return spec;
 }
 
-absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
+absl::StatusOr<std::unique_ptr<CheckedRun>> BeginScenario(
     const ProtocolDriver& protocol, const RunSpec& spec,
     const std::shared_ptr<const scenario::Scenario>& scenario, bool tolerant,
     RunObserver* observer) {
@@ -214,7 +216,7 @@ absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
   return run;
 }
 
-ScenarioResult ScenarioResultOf(AnyRun& run) {
+ScenarioResult ScenarioResultOf(CheckedRun& run) {
   return static_cast<ScenarioDriver*>(run.driver())->Result(run.outcome(), run);
 }
 
@@ -282,7 +284,7 @@ absl::StatusOr<ScenarioResult> ProtocolDriver::RunScenario(const scenario::Scena
     outputs.scenario->liveness_bound = whole_bound;
     if (auto& within = outputs.scenario->expect.no_progress_within) within = whole_bound;
   }
-  if (outputs.history != nullptr) *outputs.history = (*run)->History();
+  if (outputs.history != nullptr) *outputs.history = internal::HistoryText(**run);
   return result;
 }
 

@@ -27,8 +27,10 @@
 #include "stampede/sim/adversaries/strategy.h"
 #include "stampede/sim/adversaries/swarm_plan.h"
 #include "stampede/sim/faults/profile.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/run_driver.h"
+#include "stampede/sim/run_outcome.h"
 #include "stampede/sim/run_totals.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede {
 
@@ -69,16 +71,13 @@ struct RunChoices {
 absl::StatusOr<std::optional<Strategy>> ChooseStrategy(const RunChoices& choices);
 
 class ProtocolDriver;
-namespace internal {
-struct ShrinkPlan;
-}
 
 // Observes a run from its spec to its outcome, whether from a seed, a trace or a scenario.
 class WholeRunObserver : public RunObserver {
  public:
   virtual void OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) = 0;
   // Called once the run has begun. The run outlives all later calls.
-  virtual void OnRun(const AnyRun&) {}
+  virtual void OnRun(const CheckedRun&) {}
   virtual void OnEnd(const RunOutcome& outcome) = 0;
 };
 
@@ -88,7 +87,7 @@ struct RunOutputs {
   bool states = false;                                 // the trace holds states, too
   std::function<void(const std::string& line)> story;  // gets every line of StoryWriter
   // Called after each step is checked, before its effects leave the node.
-  std::function<void(const StepView& step, const RunControl& run)> on_step = nullptr;
+  std::function<void(const StepView& step, const CheckedRun& run)> on_step = nullptr;
   std::uint64_t until_step = ~std::uint64_t{0};  // ends the run after this step
   std::string command;                           // for the trace's header
   scenario::Scenario* scenario = nullptr;        // gets the run as a scenario
@@ -216,16 +215,14 @@ class ProtocolDriver {
   virtual std::uint32_t behaviour() const { return 0; }
   // The default configuration, as JSON.
   virtual std::string usual_config() const = 0;
-  // How its findings are shrunk; null: as those of pure steps.
-  virtual const internal::ShrinkPlan* shrink_plan() const { return nullptr; }
 
   // Errors say which choice does not fit and why.
   virtual absl::StatusOr<std::unique_ptr<SeededRuns>> Open(const RunChoices& choices) const = 0;
 
   // Begins a run, or returns an error if `spec` is invalid. `where_config` is the location of the
   // configuration, for error messages.
-  virtual absl::StatusOr<std::unique_ptr<AnyRun>> Begin(const RunSpec& spec, RunStart start,
-                                                        const std::string& where_config) const = 0;
+  virtual absl::StatusOr<std::unique_ptr<CheckedRun>> Begin(
+      const RunSpec& spec, RunStart start, const std::string& where_config) const = 0;
   // Returns an error if `operation` (JSON) is invalid in a run of `spec`. `where` is its location,
   // for the error message.
   virtual absl::Status CheckOperation(const RunSpec& spec, const std::string& operation,

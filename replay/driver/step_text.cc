@@ -6,11 +6,16 @@
 #include <utility>
 
 #include "stampede/core/text/time_text.h"
+#include "stampede/core/values/value_writer.h"
 #include "stampede/sim/check_marks.h"
 #include "stampede/sim/line_kind.h"
 #include "stampede/sim/names.h"
 
-namespace stampede::internal {
+namespace stampede {
+
+using internal::ValueWriter;
+using internal::WrittenAsText;
+
 namespace {
 
 template <class T>
@@ -32,7 +37,7 @@ void WriteSummary(ValueWriter& out, const ReplicaSummary& summary) {
   out.End();
 }
 
-void WriteEffectOfStep(const AnyValues& values, const AnyNodes& nodes, std::size_t number,
+void WriteEffectOfStep(const internal::AnyValues& values, const AnyNodes& nodes, std::size_t number,
                        ValueWriter& out) {
   const Effect& effect = nodes.turn().effects()[number];
   out.BeginObject();
@@ -65,29 +70,29 @@ void WriteEffectOfStep(const AnyValues& values, const AnyNodes& nodes, std::size
 
 }  // namespace
 
-void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) const {
+void StepText::Write(bool with_state, ValueWriter& out) const {
   out.BeginObject();
-  WriteField(out, "step", step.step);
-  WriteField(out, "at", step.at);
-  WriteField(out, "node", step.node);
+  WriteField(out, "step", step_.step);
+  WriteField(out, "at", step_.at);
+  WriteField(out, "node", step_.node);
   if (nodes_.layout().is_declared())
-    WriteField(out, "node_name", nodes_.layout().NameOf(step.node));
-  WriteField(out, "name", ShowInputName(step.cause.packed_name, nodes_.facts().vocabulary));
-  if (step.cause.step != 0) WriteField(out, "because", step.cause.step);
+    WriteField(out, "node_name", nodes_.layout().NameOf(step_.node));
+  WriteField(out, "name", ShowInputName(step_.cause.packed_name, nodes_.facts().vocabulary));
+  if (step_.cause.step != 0) WriteField(out, "because", step_.cause.step);
   out.Key("input");
   values_.WriteInput(nodes_, out);
   out.Key("effects");
   out.BeginList();
-  for (std::size_t i = 0; i < step.effects.size(); ++i) WriteEffectOfStep(values_, nodes_, i, out);
+  for (std::size_t i = 0; i < step_.effects.size(); ++i) WriteEffectOfStep(values_, nodes_, i, out);
   out.End();
   std::vector<std::string_view> marks;
-  for (const std::uint8_t mark : step.marks) marks.push_back(nodes_.facts().marks[mark]);
+  for (const std::uint8_t mark : step_.marks) marks.push_back(nodes_.facts().marks[mark]);
   if (!marks.empty()) WriteField(out, "marks", marks);
   std::vector<std::string> lines;
-  for (const std::string& line : log_) lines.push_back(Untagged(line));
+  for (const std::string& line : step_.log) lines.push_back(Untagged(line));
   if (!lines.empty()) WriteField(out, "log", lines);
-  if (!step.node.is_client()) WriteSummary(out, nodes_.summaries()[step.node.index()]);
-  WriteField(out, "fingerprint", std::to_string(step.fingerprint));
+  if (!step_.node.is_client()) WriteSummary(out, nodes_.summaries()[step_.node.index()]);
+  WriteField(out, "fingerprint", std::to_string(step_.fingerprint));
   if (with_state) {
     out.Key("state");
     values_.WriteState(nodes_, nodes_.turn().node, out);
@@ -95,42 +100,42 @@ void StepText::Write(const StepView& step, bool with_state, ValueWriter& out) co
   out.End();
 }
 
-std::string StepText::TraceLine(const StepView& step) const {
-  return WrittenAsText([&](ValueWriter& out) { Write(step, /*with_state=*/false, out); });
+std::string StepText::TraceLine() const {
+  return WrittenAsText([&](ValueWriter& out) { Write(/*with_state=*/false, out); });
 }
 
-std::string StepText::Show(const StepView& step) const {
+std::string StepText::Show() const {
   const Vocabulary& vocabulary = nodes_.facts().vocabulary;
   char head[64];
-  std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", std::to_string(step.step).c_str(),
-                ShowMilliseconds(step.at).c_str(), step.node.ToString().c_str());
-  std::string line = head + ShowInputName(step.cause.packed_name, vocabulary);
-  if (const std::string input = Input(step); !input.empty()) line += " " + input;
-  if (const std::string done = ShowEffects(step); !done.empty()) line += "  =>  " + done;
-  for (const std::string& text : log_) {
+  std::snprintf(head, sizeof(head), "%7s  %12s  %-3s ", std::to_string(step_.step).c_str(),
+                ShowMilliseconds(step_.at).c_str(), step_.node.ToString().c_str());
+  std::string line = head + ShowInputName(step_.cause.packed_name, vocabulary);
+  if (const std::string input = Input(); !input.empty()) line += " " + input;
+  if (const std::string done = ShowEffects(); !done.empty()) line += "  =>  " + done;
+  for (const std::string& text : step_.log) {
     line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " + Untagged(text);
   }
   return nodes_.layout().WithNames(line);
 }
 
-std::string StepText::Input(const StepView& step) const {
-  if (step.input == InputKind::kBoot || step.input == InputKind::kSynced) return "";
+std::string StepText::Input() const {
+  if (step_.input == InputKind::kBoot || step_.input == InputKind::kSynced) return "";
   std::string text = values_.ShowInput(nodes_);
-  if (step.input != InputKind::kReceive) return text;
+  if (step_.input != InputKind::kReceive) return text;
   // A custom ToString() may omit the type.
   const std::string_view type =
-      nodes_.facts().vocabulary.messages[MessageName::Unpack(step.cause.packed_name).type];
+      nodes_.facts().vocabulary.messages[MessageName::Unpack(step_.cause.packed_name).type];
   return text.starts_with(type) ? text.substr(type.size()) : text;
 }
 
-std::string StepText::ShowEffects(const StepView& step) const {
+std::string StepText::ShowEffects() const {
   const ProtocolFacts& facts = nodes_.facts();
   std::string done;
   const auto add = [&done](const std::string& what) { done += (done.empty() ? "" : ", ") + what; };
   std::string_view previous;
   bool syncs = false;
-  for (std::size_t i = 0; i < step.effects.size(); ++i) {
-    const EffectView& effect = step.effects[i];
+  for (std::size_t i = 0; i < step_.effects.size(); ++i) {
+    const EffectView& effect = step_.effects[i];
     // The operation's number, such as " #3", if a client can have several outstanding.
     const std::string number =
         facts.most_outstanding == 1 ? "" : " #" + std::to_string(effect.operation.value());
@@ -152,10 +157,10 @@ std::string StepText::ShowEffects(const StepView& step) const {
       add(std::string(type) + (overtakes ? " at once to " : " to ") + effect.to.ToString());
     }
   }
-  for (const std::uint8_t mark : step.marks) {
+  for (const std::uint8_t mark : step_.marks) {
     if (!IsMarkOfCheck(facts.marks[mark])) add(std::string(facts.marks[mark]));
   }
-  if (step.crashed) add("crashes");
+  if (step_.crashed) add("crashes");
   return done;
 }
 
@@ -163,13 +168,9 @@ std::string StepText::Operation() const {
   return WrittenAsText([this](ValueWriter& out) { values_.WriteOperation(nodes_, out); });
 }
 
-std::string StepText::TimerValue() const {
-  return values_.ShowInput(nodes_);
-}
-
 std::string StepText::State() const {
   return WrittenAsText(
       [this](ValueWriter& out) { values_.WriteState(nodes_, nodes_.turn().node, out); });
 }
 
-}  // namespace stampede::internal
+}  // namespace stampede

@@ -1,47 +1,49 @@
-// The latest step of a run as a line of a trace, and as text for people.
+// A step of a run as a line of a trace, and as text for people.
 #ifndef STAMPEDE_REPLAY_DRIVER_STEP_TEXT_H_
 #define STAMPEDE_REPLAY_DRIVER_STEP_TEXT_H_
 
 #include <cstddef>
-#include <span>
+#include <cstdint>
 #include <string>
 
-#include "stampede/replay/driver/protocol_table.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
-namespace stampede::internal {
+namespace stampede {
 
-class StepText final : public StepView::Text {
+// Valid as long as the step.
+class StepText {
  public:
-  // `log` holds the step's lines of Effects::Log.
-  StepText(const AnyValues& values, const AnyNodes& nodes, std::span<const std::string> log)
-      : values_(values), nodes_(nodes), log_(log) {}
+  explicit StepText(const StepView& step)
+      : step_(step), values_(step.run->values()), nodes_(step.run->world().nodes()) {}
 
+  std::string TraceLine() const;  // JSON
   // Writes what TraceLine() returns, and the node's state as its last field if `with_state`.
-  void Write(const StepView& step, bool with_state, ValueWriter& out) const;
-  std::string TraceLine(const StepView& step) const override;
+  void Write(bool with_state, internal::ValueWriter& out) const;
   // Its input, sends, writes, syncs, answers, marks and log lines.
-  std::string Show(const StepView& step) const override;
-  std::string Operation() const override;
-  std::string TimerValue() const override;
-  std::string State() const override;
-  std::uint64_t Digest() const override { return values_.DigestOfStep(nodes_); }
-  bool has_files() const override { return nodes_.facts().has_files; }
-  std::span<const std::string> log() const override { return log_; }
-
+  std::string Show() const;
   // The content of the message or timer without its type, or the operation.
-  std::string Input(const StepView& step) const;
+  std::string Input() const;
+  // Its sends, writes, syncs, answers and marks.
+  std::string ShowEffects() const;
   // The result that the step's effect of this index returns, or the message that it sends.
   std::string Answer(std::size_t effect) const { return values_.ShowAnswer(nodes_, effect); }
-  // Its sends, writes, syncs, answers and marks.
-  std::string ShowEffects(const StepView& step) const;
+
+  std::string Operation() const;  // of kInvoke: JSON
+  std::string TimerValue() const {
+    return values_.ShowInput(nodes_);
+  }                           // of kExpire: as FireTimer::value
+  std::string State() const;  // of the node, after the step: JSON
+  // Mix() of the fingerprints of the input and of the effects. Other steps do not change it.
+  std::uint64_t Digest() const { return values_.DigestOfStep(nodes_); }
+  // Whether the node has a file system, which logs its own writes, syncs and losses.
+  bool has_files() const { return nodes_.facts().has_files; }
 
  private:
-  const AnyValues& values_;
+  const StepView& step_;
+  const internal::AnyValues& values_;
   const AnyNodes& nodes_;
-  const std::span<const std::string> log_;
 };
 
-}  // namespace stampede::internal
+}  // namespace stampede
 
 #endif  // STAMPEDE_REPLAY_DRIVER_STEP_TEXT_H_

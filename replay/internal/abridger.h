@@ -8,7 +8,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "stampede/core/values/value_writer.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede::internal {
 

@@ -14,9 +14,10 @@
 #include "stampede/invariants/internal/leader_watch.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/described_protocol.h"
-#include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/run_values.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/who_must_progress.h"
 
 namespace stampede::internal {
@@ -62,12 +63,11 @@ void PromiseWatch::OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) 
     spec_ = SpecOfScenario(protocol, scenario_).value_or(spec);
 }
 
-void PromiseWatch::OnRun(const AnyRun& run) {
-  const auto* own = dynamic_cast<const ProtocolRun*>(&run);
+void PromiseWatch::OnRun(const CheckedRun& run) {
   options_ = OptionsOfSpec(*protocol_, spec_);
-  if (own == nullptr || options_ == nullptr) return;
+  if (options_ == nullptr) return;
   run_ = &run;
-  world_ = &own->world();
+  world_ = &run.world();
   if (protocol_->network() == Network::kOrdered && !spec_.settings.network.ordered)
     excesses_.push_back({NodeId(), "the network is not \"ordered\"", nullptr});
   const ReplicaSet liars = spec_.settings.byzantine.replicas;
@@ -92,7 +92,7 @@ void PromiseWatch::OnStep(const StepView& step) {
   // A node whose lease timer is overdue would still serve reads.
   if (run_ != nullptr && scenario_.manual_timers && max_jump_ < ClockBounds().jump &&
       !run_->healed()) {
-    run_->ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
+    ForEachTimer(*run_, [&](NodeId node, std::uint64_t, Time due) {
       if (node == step.node && due + max_jump_ < step.at)
         Demand("timer", node, nullptr, "a timer of " + node.ToString() + " is overdue" + AtNow());
     });
@@ -166,9 +166,9 @@ void PromiseWatch::LookAt(const FaultState& faults) {
 void PromiseWatch::LookAtTimer(const FireTimer& fire) {
   if (protocol_->vocabulary().IsCommand(fire.timer)) return;
   std::optional<Duration> early;
-  run_->ForEachTimer([&](NodeId node, std::uint64_t name, Time due) {
+  ForEachTimer(*run_, [&](NodeId node, std::uint64_t name, Time due) {
     if (node == fire.node && TimerOfName(name) == fire.timer &&
-        (fire.value.empty() || fire.value == run_->TimerValue(name)))
+        (fire.value.empty() || fire.value == TimerValue(*run_, name)))
       early = std::min(early.value_or(due - run_->now()), due - run_->now());
   });
   if (early.value_or(Duration()) <= Duration()) return;
@@ -267,7 +267,8 @@ void PromiseWatch::LookAtProgress(const RunOutcome& outcome) {
        ++client) {
     const std::size_t slot = faults.slots().SlotOf(NodeId::Client(client));
     const ReplicaSet cut = WhoMustProgress::OutOfReach(scene, NodeId::Client(client));
-    if (!run_->HasWork(client) || (cut.empty() && !faults.node(slot).paused)) continue;
+    if (!run_->world().workload().HasWork(client) || (cut.empty() && !faults.node(slot).paused))
+      continue;
     no_progress_.push_back(NodeId::Client(client).ToString() +
                            (cut.empty() ? " is paused" : " is cut off from " + Show(cut)));
   }

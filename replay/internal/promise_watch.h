@@ -34,7 +34,7 @@ class PromiseWatch final : public WholeRunObserver {
   std::string Explain(const ScenarioResult& result) const;
 
   void OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) override;
-  void OnRun(const AnyRun& run) override;
+  void OnRun(const CheckedRun& run) override;
   void OnStep(const StepView& step) override;
   void OnWindow(std::uint64_t, const FaultState& faults) override { LookAt(faults); }
   void OnCrash(const CrashPoint& crash) override { LookAtCrash(crash.node, crash.loss); }
@@ -67,7 +67,7 @@ class PromiseWatch final : public WholeRunObserver {
   const ProtocolDriver* protocol_ = nullptr;
   RunSpec spec_;
   std::unique_ptr<AnyOptions> options_;
-  const AnyRun* run_ = nullptr;
+  const CheckedRun* run_ = nullptr;
   const AnyWorld* world_ = nullptr;  // null if the run has none
 
   std::map<NodeId, DiskLoss> losses_;  // of the replicas that are down

@@ -7,6 +7,8 @@
 #include "stampede/core/process/check.h"
 #include "stampede/core/process/run_position.h"
 #include "stampede/core/text/json.h"
+#include "stampede/replay/driver/driver_history.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/scenarios/internal/migrate.h"
@@ -20,12 +22,12 @@ RecordedDriver::RecordedDriver(std::shared_ptr<const Recording> recording)
   awaited_ = std::move(inputs);
 }
 
-void RecordedDriver::Notice(const RunControl& run) {
-  const std::uint64_t input = run.cause().packed_name;
+void RecordedDriver::Notice(const CheckedRun& run) {
+  const std::uint64_t input = run.world().cause().packed_name;
   if (awaited_->contains(input)) taken_.insert(input);
 }
 
-DriverAct RecordedDriver::Next(RunControl& run) {
+DriverAct RecordedDriver::Next(CheckedRun& run) {
   Notice(run);
   if (next_ == recording_->commands.size()) {
     return KnowsEnd() ? EndAsRecorded(run) : HealIfNothingGoesByItself(run);
@@ -46,7 +48,7 @@ DriverAct RecordedDriver::Next(RunControl& run) {
   return DriverAct::kActed;
 }
 
-DriverAct RecordedDriver::EndAsRecorded(const RunControl& run) const {
+DriverAct RecordedDriver::EndAsRecorded(const CheckedRun& run) const {
   if (run.steps() < recording_->outcome.steps) return DriverAct::kPassed;
   switch (recording_->outcome.ending) {
     case Ending::kViolation: return DriverAct::kPassed;  // found without another step
@@ -57,7 +59,7 @@ DriverAct RecordedDriver::EndAsRecorded(const RunControl& run) const {
 
 // With manual timers, a run that does not end as recorded would never end, so this heals it. Events
 // that are due before the recorded end, such as a finished sync, run first.
-DriverAct RecordedDriver::HealIfNothingGoesByItself(RunControl& run) const {
+DriverAct RecordedDriver::HealIfNothingGoesByItself(CheckedRun& run) const {
   if (!run.settings().manual_timers || run.healed()) return DriverAct::kPassed;
   const Time past = recording_->outcome.end + Microseconds(1);
   if (run.now() < past && run.AdvanceBefore(past)) return DriverAct::kActed;
@@ -94,10 +96,10 @@ RunSpec SpecWithEnd(const Recording& recording) {
   return spec;
 }
 
-std::unique_ptr<AnyRun> BeginRecorded(const ProtocolDriver& protocol, const RunSpec& spec,
-                                      const std::shared_ptr<const Recording>& recording,
-                                      std::optional<std::uint64_t> then_random,
-                                      RunObserver* observer) {
+std::unique_ptr<CheckedRun> BeginRecorded(const ProtocolDriver& protocol, const RunSpec& spec,
+                                          const std::shared_ptr<const Recording>& recording,
+                                          std::optional<std::uint64_t> then_random,
+                                          RunObserver* observer) {
   auto adversary = std::make_unique<RecordedAdversary>(recording->decisions, then_random,
                                                        protocol.ShapeOf(spec));
   auto run = protocol.Begin(spec,
@@ -108,7 +110,7 @@ std::unique_ptr<AnyRun> BeginRecorded(const ProtocolDriver& protocol, const RunS
   return *std::move(run);
 }
 
-std::uint64_t CountSkipped(const Recording& recording, AnyRun& run) {
+std::uint64_t CountSkipped(const Recording& recording, CheckedRun& run) {
   const RecordedDriver& commands = RecordedDriverOf(run);
   return recording.decisions->count() - RecordedAdversaryOf(run).used() + commands.skipped() +
          commands.to_come();
@@ -121,8 +123,8 @@ std::string Difference(const std::string& recorded, const StepView& step) {
   auto then = ParseJson(recorded);
   if (!then.ok()) return recorded;
   MigrateTraceLine(*then);
-  Json now = *ParseJson(step.TraceLine());
-  if (then->contains("state")) now["state"] = *ParseJson(step.text->State());
+  Json now = *ParseJson(StepText(step).TraceLine());
+  if (then->contains("state")) now["state"] = *ParseJson(StepText(step).State());
   then->erase("fingerprint");
   now.erase("fingerprint");
   std::string text;
@@ -154,7 +156,7 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
   if (!recording.ok()) return recording.status();
   const RunSpec spec = SpecWithEnd(**recording);
 
-  AnyRun* run = nullptr;  // set by BeginRecorded() below
+  CheckedRun* run = nullptr;  // set by BeginRecorded() below
   Replayed replayed;
   replayed.was_otherwise = trace->behaviour != Behaviour{kWorldBehaviour, behaviour()};
   const bool tolerant = choices.tolerant || replayed.was_otherwise;
@@ -193,7 +195,7 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
   if (!trace->scenario.empty() && !leaves) {
     const auto scenario = ParseScenario(trace->scenario, vocabulary());
     RunOutputs compared = outputs;
-    compared.on_step = [&](const StepView& step, const RunControl& control) {
+    compared.on_step = [&](const StepView& step, const CheckedRun& control) {
       if (outputs.on_step) outputs.on_step(step, control);
       compare(step);
     };
@@ -209,7 +211,7 @@ absl::StatusOr<Replayed> ProtocolDriver::Replay(std::string_view text, const Rep
     recorder.Attach(run);
     replayed.outcome = run->Finish();
     recorder.End(replayed.outcome);
-    if (outputs.history != nullptr) *outputs.history = run->History();
+    if (outputs.history != nullptr) *outputs.history = internal::HistoryText(*run);
     replayed.decisions = (*recording)->count();
     replayed.skipped = CountSkipped(**recording, *run);
     run = nullptr;

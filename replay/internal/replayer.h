@@ -18,7 +18,7 @@
 #include "stampede/replay/trace.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/adversaries/swarm_adversary.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -167,7 +167,7 @@ class RecordedDriver final : public RunDriver {
   // Marks the run as diverged from the recording.
   void Diverge() { diverged_ = true; }
   // Notes the run's latest step. Must be called for each step in order; Next() calls it too.
-  void Notice(const RunControl& run);
+  void Notice(const CheckedRun& run);
   // The numbers of skipped and of pending commands.
   std::uint64_t skipped() const { return skipped_; }
   std::uint64_t to_come() const { return recording_->commands.size() - next_; }
@@ -175,8 +175,8 @@ class RecordedDriver final : public RunDriver {
   std::unique_ptr<RunDriver> Clone() const override {
     return std::make_unique<RecordedDriver>(*this);
   }
-  DriverAct Next(RunControl& run) override;
-  void AfterStep(RunControl& run) override { steps_ = run.steps(); }
+  DriverAct Next(CheckedRun& run) override;
+  void AfterStep(CheckedRun& run) override { steps_ = run.steps(); }
   // A scenario may have gone on after its run had settled.
   bool in_charge() const override {
     return KnowsEnd() || to_come() > 0 || (!diverged_ && steps_ < recording_->outcome.steps);
@@ -184,8 +184,8 @@ class RecordedDriver final : public RunDriver {
 
  private:
   bool KnowsEnd() const { return !diverged_ && recording_->outcome.ending != Ending::kNone; }
-  DriverAct EndAsRecorded(const RunControl& run) const;
-  DriverAct HealIfNothingGoesByItself(RunControl& run) const;
+  DriverAct EndAsRecorded(const CheckedRun& run) const;
+  DriverAct HealIfNothingGoesByItself(CheckedRun& run) const;
 
   std::shared_ptr<const Recording> recording_;
   bool diverged_ = false;
@@ -206,21 +206,21 @@ absl::StatusOr<std::shared_ptr<const Recording>> RecordingOf(const ProtocolDrive
 RunSpec SpecWithEnd(const Recording& recording);
 
 // REQUIRES: `protocol` accepts `spec`. `then_random` is the seed for RecordedAdversary::Leave().
-std::unique_ptr<AnyRun> BeginRecorded(const ProtocolDriver& protocol, const RunSpec& spec,
-                                      const std::shared_ptr<const Recording>& recording,
-                                      std::optional<std::uint64_t> then_random,
-                                      RunObserver* observer);
+std::unique_ptr<CheckedRun> BeginRecorded(const ProtocolDriver& protocol, const RunSpec& spec,
+                                          const std::shared_ptr<const Recording>& recording,
+                                          std::optional<std::uint64_t> then_random,
+                                          RunObserver* observer);
 
 // The adversary and the driver of a run from BeginRecorded(), or of a fork of that run.
-inline RecordedAdversary& RecordedAdversaryOf(RunControl& run) {
-  return static_cast<RecordedAdversary&>(run.adversary());
+inline RecordedAdversary& RecordedAdversaryOf(CheckedRun& run) {
+  return static_cast<RecordedAdversary&>(run.adversary().get());
 }
-inline RecordedDriver& RecordedDriverOf(AnyRun& run) {
+inline RecordedDriver& RecordedDriverOf(CheckedRun& run) {
   return static_cast<RecordedDriver&>(*run.driver());
 }
 
 // The number of recorded decisions and commands that have not been applied in `run`.
-std::uint64_t CountSkipped(const Recording& recording, AnyRun& run);
+std::uint64_t CountSkipped(const Recording& recording, CheckedRun& run);
 
 }  // namespace stampede
 

@@ -9,6 +9,7 @@
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/time_text.h"
 #include "stampede/scenarios/internal/fault_json.h"
+#include "stampede/scenarios/run_values.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -77,9 +78,10 @@ void RunTracker::OnEnd(const RunOutcome&) {
   EndPeriods(faults_.Clear(), std::nullopt);
   std::set<std::uint64_t> held;
   if (run_ != nullptr) {
-    run_->ForEachInFlight([&held](const MessageName& name, bool is_held, std::uint64_t) {
-      if (is_held) held.insert(name.Packed());
-    });
+    run_->world().network().ForEachInFlight(
+        [&held](const MessageName& name, bool is_held, std::uint64_t) {
+          if (is_held) held.insert(name.Packed());
+        });
   }
   while (!in_flight_.empty()) {
     Message message = TakeMessage(in_flight_.begin()->first).value_or(Message());
@@ -258,7 +260,7 @@ void RunTracker::Fire(const FireTimer& fire, Time at) {
   const bool is_command = words_.IsCommand(fire.timer);
   bool is_due = is_command || run_ == nullptr;
   if (!is_due) {
-    run_->ForEachTimer([&](NodeId node, std::uint64_t name, Time due) {
+    ForEachTimer(*run_, [&](NodeId node, std::uint64_t name, Time due) {
       is_due |= node == fire.node && TimerOfName(name) == fire.timer && due <= at;
     });
   }

@@ -102,7 +102,7 @@ std::string ShowFaults(const std::vector<TimedFault>& faults, const NodeSlots& s
 class RunTracker : public WholeRunObserver {
  public:
   void OnBegin(const ProtocolDriver& protocol, const RunSpec& spec) override;
-  void OnRun(const AnyRun& run) override { run_ = &run; }
+  void OnRun(const CheckedRun& run) override { run_ = &run; }
   void OnEnd(const RunOutcome& outcome) override;
 
   void OnStep(const StepView& view) final;
@@ -131,7 +131,7 @@ class RunTracker : public WholeRunObserver {
   virtual void AddPeriod(const FaultPeriod&) {}
 
   const Vocabulary& words() const { return words_; }
-  const AnyRun* run() const { return run_; }  // may be null
+  const CheckedRun* run() const { return run_; }  // may be null
   Time now() const { return run_ == nullptr ? Time() : run_->now(); }
   std::uint64_t beginnings() const { return beginnings_; }  // see FaultPeriod
   const stampede::internal::UnsyncedWrites& unsynced() const { return unsynced_; }
@@ -175,7 +175,7 @@ class RunTracker : public WholeRunObserver {
   Duration window_;
   bool follows_messages_ = true;
   Duration usual_latency_;
-  const AnyRun* run_ = nullptr;
+  const CheckedRun* run_ = nullptr;
   std::uint64_t steps_ = 0;
   std::uint32_t messages_ = 0;
   std::uint64_t beginnings_ = 0;

@@ -10,6 +10,7 @@
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -22,13 +23,13 @@ absl::StatusOr<RunSpec> SpecOfScenario(const ProtocolDriver& protocol,
                                        const scenario::Scenario& scenario);
 
 // REQUIRES: `spec` is SpecOfScenario(). The observer, which may be null, outlives the run.
-absl::StatusOr<std::unique_ptr<AnyRun>> BeginScenario(
+absl::StatusOr<std::unique_ptr<CheckedRun>> BeginScenario(
     const ProtocolDriver& protocol, const RunSpec& spec,
     const std::shared_ptr<const scenario::Scenario>& scenario, bool tolerant,
     RunObserver* observer);
 
 // REQUIRES: BeginScenario() made the run, and the run has ended.
-ScenarioResult ScenarioResultOf(AnyRun& run);
+ScenarioResult ScenarioResultOf(CheckedRun& run);
 
 // Gives `spec`, which is that of the scenario, the bound `stuck_after` of its finding, so that the
 // run ends soon after its loop is evident. A correct protocol may need longer, so this first makes

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "stampede/core/text/message_text.h"
+#include "stampede/replay/driver/step_text.h"
 
 namespace stampede::internal {
 
@@ -49,7 +50,7 @@ std::string UnsyncedWrites::ShowWrites(const Queue::const_iterator& begin,
 }
 
 void UnsyncedWrites::OnStep(const StepView& step) {
-  if (step.text->has_files()) return;
+  if (StepText(step).has_files()) return;
   if (step.input == InputKind::kBoot) disks_[step.node].queue.clear();
   const auto known = disks_.find(step.node);
   if (known == disks_.end()) return;

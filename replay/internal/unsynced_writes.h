@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede::internal {
 

@@ -18,8 +18,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/replay/driver/driver_history.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/records/record_reader.h"
 #include "stampede/replay/run_recorder.h"
+#include "stampede/scenarios/run_values.h"
 
 namespace stampede::internal {
 namespace {
@@ -41,7 +44,7 @@ class RecordJoiner {
     }
   }
 
-  DriverAct Next(RunControl& run) {
+  DriverAct Next(CheckedRun& run) {
     if (!std::exchange(has_begun_, true)) ExpectFirstBoots(run);
     if (run.steps() < run.slots().nodes())
       return run.AdvanceBefore(Time(1)) ? DriverAct::kActed : DriverAct::kStuck;
@@ -77,16 +80,16 @@ class RecordJoiner {
     // The World also boots the nodes that have no record. Nobody hears of them.
     if (!node.is_recorded) return true;
     if (node.crashes) {
-      crashed_ = "The real process crashed in this step:\n" + step.Show();
+      crashed_ = "The real process crashed in this step:\n" + StepText(step).Show();
       return false;
     }
     if (std::exchange(node.digest, std::nullopt) ==
-        static_cast<std::uint32_t>(step.text->Digest())) {
+        static_cast<std::uint32_t>(StepText(step).Digest())) {
       ++result_.same_steps;
       return true;
     }
-    result_.difference =
-        "This step had a different input or different effects in the real run:\n" + step.Show();
+    result_.difference = "This step had a different input or different effects in the real run:\n" +
+                         StepText(step).Show();
     if (step.input == InputKind::kBoot && node.incarnation > 0)
       result_.difference += "\nThe real disk may have lost or changed what it had synced.";
     return false;
@@ -183,7 +186,7 @@ class RecordJoiner {
   }
 
   // Gives the node the time and the random bits of the process's next step.
-  Node& Expect(const Process& process, RunControl& run) {
+  Node& Expect(const Process& process, CheckedRun& run) {
     const RecordReader& reader = *process.reader;
     Node& node = nodes_[process.step->node];
     const Duration clock(reader.now().microseconds() - run.now().microseconds());
@@ -196,7 +199,7 @@ class RecordJoiner {
   }
 
   // For the node's next start. Returns false if this program lacks the record's version.
-  bool ChooseVersion(const Process& process, RunControl& run) {
+  bool ChooseVersion(const Process& process, CheckedRun& run) {
     const std::uint32_t running = process.record().head.version.running;
     const NodeId node = process.step->node;
     std::uint32_t& version =
@@ -205,7 +208,7 @@ class RecordJoiner {
   }
 
   // The World boots all nodes at time 0, in an order of its own.
-  void ExpectFirstBoots(RunControl& run) {
+  void ExpectFirstBoots(CheckedRun& run) {
     for (Process& process : processes_) {
       for (; process.step && process.record().head.process.number == 0 &&
              std::holds_alternative<RecordedBoot>(process.step->input);
@@ -256,14 +259,14 @@ class RecordJoiner {
     return {id, DiskLoss::kKilled, Duration(), node.writes - std::min(kept, node.writes)};
   }
 
-  void CrashIfOverdue(Process& process, Time next, RunControl& run) {
+  void CrashIfOverdue(Process& process, Time next, CheckedRun& run) {
     const NodeId id = process.first_node();
     if (id.is_client() || !run.IsUp(id)) return;
     const bool boots = process.step.has_value() && process.reader->steps() == 1;
     if (process.step.has_value() && !boots && !IsStuck(process)) return;
     if (!process.ends.has_value()) {
       process.ends = Time(std::int64_t{1} << 62);
-      run.ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
+      ForEachTimer(run, [&](NodeId node, std::uint64_t, Time due) {
         if (node == id) process.ends = std::min(*process.ends, due);
       });
     }
@@ -272,7 +275,7 @@ class RecordJoiner {
   }
 
   // The clocks of idle replicas must pass the whole pause, or their leases would outlast it.
-  void ShortenPause(Duration pause, RunControl& run) {
+  void ShortenPause(Duration pause, CheckedRun& run) {
     constexpr Duration kShortened = Seconds(10);
     for (Process& each : processes_) {
       const Duration idle = each.step.has_value() ? std::min(pause, each.due() - run.now()) : pause;
@@ -288,7 +291,7 @@ class RecordJoiner {
                             "clocks show their whole length."});
   }
 
-  void GoToTimeOf(Process& process, RunControl& run) {
+  void GoToTimeOf(Process& process, CheckedRun& run) {
     // Virtual time costs by the window, and a cluster may have been down for years.
     constexpr Duration kLongestPause = Seconds(600);
     const Duration pause = process.due() - run.now();
@@ -300,7 +303,7 @@ class RecordJoiner {
     if (process.due() > run.now()) run.AdvanceBefore(process.due());
   }
 
-  void TakeStep(Process& process, RunControl& run) {
+  void TakeStep(Process& process, CheckedRun& run) {
     const RecordedStep& step = *process.step;
     if (const std::string why = Prepare(process, run); !why.empty()) return GiveUp(process, why);
     Expect(process, run);
@@ -315,7 +318,7 @@ class RecordJoiner {
   }
 
   // Crashes a node that is to boot. Returns why the step cannot be taken.
-  std::string Prepare(const Process& process, RunControl& run) {
+  std::string Prepare(const Process& process, CheckedRun& run) {
     const RecordedStep& step = *process.step;
     if (const auto* timer = std::get_if<RecordedTimer>(&step.input))
       return timer->kind < protocol_.vocabulary().timers.size() ? "" : "there is no such timer";
@@ -350,7 +353,7 @@ class RecordJoiner {
     return "";
   }
 
-  void Give(const RecordedStep& step, RunControl& run) {
+  void Give(const RecordedStep& step, CheckedRun& run) {
     if (const auto* message = std::get_if<RecordedMessage>(&step.input)) {
       std::deque<MessageName>& held = links_[{message->from, message->incarnation, step.node}].held;
       const MessageName name = held.front();
@@ -360,7 +363,8 @@ class RecordJoiner {
       const std::string_view kind = protocol_.vocabulary().timers[timer->kind];
       run.Do(FireTimer{step.node, timer->kind, TimerValueText(kind, timer->text)});
     } else if (const auto* operation = std::get_if<RecordedOperation>(&step.input)) {
-      if (run.HasRoom(step.node.index()) && run.Do(InvokeOperation{step.node, operation->json}))
+      if (run.world().HasRoom(step.node.index()) &&
+          run.Do(InvokeOperation{step.node, operation->json}))
         run.AdvanceBefore(run.now() + Microseconds(1));
     } else if (std::holds_alternative<RecordedSync>(step.input)) {
       run.Do(FinishSync{step.node});
@@ -386,7 +390,7 @@ class JoinedDriver final : public RunDriver {
  public:
   explicit JoinedDriver(RecordJoiner& joiner) : joiner_(joiner) {}
   std::unique_ptr<RunDriver> Clone() const override { return nullptr; }
-  DriverAct Next(RunControl& run) override { return joiner_.Next(run); }
+  DriverAct Next(CheckedRun& run) override { return joiner_.Next(run); }
   bool in_charge() const override { return true; }
 
  private:
@@ -454,7 +458,7 @@ absl::StatusOr<ReplayedRecords> ReplayRecords(const ProtocolDriver& protocol,
   recorder.Attach(run->get());
   result.outcome = (*run)->Finish();
   recorder.End(result.outcome);
-  if (outputs.history != nullptr) *outputs.history = (*run)->History();
+  if (outputs.history != nullptr) *outputs.history = internal::HistoryText(**run);
 
   if (!joiner.crashed().empty()) {
     if (result.outcome.violation.has_value()) {

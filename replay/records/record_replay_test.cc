@@ -12,6 +12,7 @@
 #include "stampede/node/test_scribbler.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/records/record_reader.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace {
 std::time_t calendar_skew = 0;  // in seconds
@@ -74,7 +75,7 @@ TEST(RecordReplay, RandomEffectsAmongKillsAreThoseOfTheWorld) {
   RunOutputs outputs;
   outputs.trace = &trace;
   std::map<InputKind, int> inputs;
-  outputs.on_step = [&](const StepView& step, const RunControl&) { ++inputs[step.input]; };
+  outputs.on_step = [&](const StepView& step, const CheckedRun&) { ++inputs[step.input]; };
   const Judged judged = ReplayScribbles({cluster.options.record}, outputs);
   EXPECT_EQ(judged.code, kNothingFound) << judged.text;
   EXPECT_EQ(judged.replayed.same_steps, judged.steps);
@@ -163,7 +164,7 @@ TEST(RecordReplay, AKilledReplicaIsDownOnceItHasMissedATimer) {
     calendar_skew = 0;
     bool is_up = false;
     RunOutputs outputs;
-    outputs.on_step = [&](const StepView&, const RunControl& run) {
+    outputs.on_step = [&](const StepView&, const CheckedRun& run) {
       is_up = run.IsUp(NodeId::Replica(1));
     };
     const Judged judged = ReplayScribbles({cluster.options.record}, outputs);
@@ -381,7 +382,7 @@ TEST_F(StoredRecords, AReplicaThatWaitsForAMissingRecordIsDownOnceItHasMissedATi
   append(r1, {r0, 0, 1'000'000});
   bool is_up = true;
   RunOutputs outputs;
-  outputs.on_step = [&](const StepView&, const RunControl& run) {
+  outputs.on_step = [&](const StepView&, const CheckedRun& run) {
     is_up = run.IsUp(r0) || run.IsUp(r1);
   };
   EXPECT_EQ(ReplayScribbles({records_}, outputs).code, kUndecided);

@@ -28,6 +28,7 @@
 #include "stampede/replay/shrink/reduce/scenario_faults.h"
 #include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/sim/caveat_kind.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {

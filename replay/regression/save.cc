@@ -7,6 +7,7 @@
 #include "stampede/core/process/run_position.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/node_language.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
@@ -61,7 +62,8 @@ MessageContent DistinguishingFields(const MessageContent& own, std::vector<Messa
 // What saving needs to know of the failing run.
 struct FailingRunFacts {
   void OnStep(const StepView& step) {
-    if (step.input == InputKind::kInvoke) operations[step.node].push_back(step.text->Operation());
+    if (step.input == InputKind::kInvoke)
+      operations[step.node].push_back(StepText(step).Operation());
     Json line;
     for (std::size_t i = 0; i < step.effects.size(); ++i) {
       const EffectView& effect = step.effects[i];
@@ -70,7 +72,7 @@ struct FailingRunFacts {
       const auto link = sent.find(MessageName{effect.type, step.node, effect.to}.Packed());
       constexpr std::size_t kMaxMessages = 200;
       if (link == sent.end() || link->second.size() == kMaxMessages) continue;
-      if (line.is_null()) line = ParseJson(step.TraceLine()).value_or(Json());
+      if (line.is_null()) line = ParseJson(StepText(step).TraceLine()).value_or(Json());
       const Json& message = line["effects"][i]["send"];
       MessageContent& content = link->second.emplace_back();
       if (message.is_object() && message.size() == 1) AddSmallFields(message.front(), "", content);

@@ -16,6 +16,7 @@
 #include "stampede/replay/scenario_recorder.h"
 #include "stampede/replay/shrink/guard.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {

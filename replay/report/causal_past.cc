@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "stampede/replay/report/named_in_text.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::report {
 
@@ -47,9 +48,8 @@ std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const N
   return past;
 }
 
-bool HidesState(const RunControl& run) {
-  const auto* own = dynamic_cast<const AnyRun*>(&run);
-  return own != nullptr && own->Fork() == nullptr;
+bool HidesState(const CheckedRun& run) {
+  return !run.can_fork();
 }
 
 std::vector<std::uint64_t> EndOfCausalPast(const RecordedRun& run, std::size_t most) {

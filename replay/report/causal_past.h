@@ -27,7 +27,7 @@ std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const N
                                       const Violation* violation);
 
 // Whether the nodes are live objects or processes. Any step may change what they do not report.
-bool HidesState(const RunControl& run);
+bool HidesState(const CheckedRun& run);
 
 // The last `most` steps of CausalPast(), for a small picture.
 std::vector<std::uint64_t> EndOfCausalPast(const RecordedRun& run, std::size_t most);

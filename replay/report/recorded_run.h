@@ -22,7 +22,7 @@
 #include "stampede/replay/report/internal/timeline.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/names.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede::report {
 

@@ -6,11 +6,11 @@
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/time_text.h"
 #include "stampede/core/values/visit.h"
-#include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/json_spans.h"
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/plain_words.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::report {
 namespace {
@@ -96,9 +96,9 @@ void ReportRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   step.marks.assign(view.marks.begin(), view.marks.end());
   step.wrote = std::ranges::count(view.effects, EffectKind::kWrite, &EffectView::kind) > 0;
   const ClusterLayout& layout = events().layout;
-  const auto& text = dynamic_cast<const internal::StepText&>(*view.text);
-  const std::string input = text.Input(view);
-  const std::string done = text.ShowEffects(view);
+  const StepText text(view);
+  const std::string input = text.Input();
+  const std::string done = text.ShowEffects();
   step.input_text = layout.WithNames(step.name + (input.empty() ? "" : " " + input));
   step.text = step.input_text + (done.empty() ? "" : "  =>  " + layout.WithNames(done));
   step.name = layout.WithNames(step.name);
@@ -113,9 +113,8 @@ void ReportRecorder::AddStep(const StepView& view, const Arrival& arrival) {
 }
 
 void ReportRecorder::NoteChecks() {
-  const auto* own = dynamic_cast<const internal::ProtocolRun*>(run());
-  if (own == nullptr) return;
-  own->checked().checks().Count([this](const internal::Judged& judged) {
+  if (run() == nullptr) return;
+  run()->checks().Count([this](const internal::Judged& judged) {
     if (!judged.is_on || judged.count == 0) return;
     const std::string part = judged.part.empty() ? "" : std::string(judged.part) + ".";
     recorded_.checked_from.try_emplace(part + std::string(judged.check), recorded_.steps.size());
@@ -124,7 +123,7 @@ void ReportRecorder::NoteChecks() {
 }
 
 void ReportRecorder::AddDetails(const StepView& view, Step& step) {
-  const std::string text = view.TraceLine();
+  const std::string text = StepText(view).TraceLine();
   const std::vector<JsonSpan> line = PartsOfJson(text);
   const std::vector<JsonSpan> input = PartsOfJson(PartOfJson(line, "input"));
   Json knows = Json::array();
@@ -140,7 +139,7 @@ void ReportRecorder::AddDetails(const StepView& view, Step& step) {
   step.detail.append(",\"knows\":").append(JsonLine(knows));
 
   KnownState& known = states_[view.node];
-  std::string state = view.text->State();
+  std::string state = StepText(view).State();
   const std::uint64_t block = recorded_.steps.size() / kStepsInBlock;
   std::string changes = StateChangesText(known.state, state);
   step.changed = changes != "[]";
@@ -158,14 +157,14 @@ void ReportRecorder::AddOperations(const StepView& view) {
   if (view.input == InputKind::kInvoke) {
     asked.push_back(recorded_.operations.size());
     recorded_.operations.push_back(
-        {view.node, number, 0, text(*ParseJson(view.text->Operation())), ""});
+        {view.node, number, 0, text(*ParseJson(StepText(view).Operation())), ""});
   }
   for (std::size_t i = 0; i < view.effects.size(); ++i) {
     const std::uint64_t nth = view.effects[i].operation.value();
     if (view.effects[i].kind != EffectKind::kReturn || nth == 0 || nth > asked.size()) continue;
     Operation& operation = recorded_.operations[asked[nth - 1]];
     operation.answered_in = number;
-    operation.answer = text((*ParseJson(view.TraceLine()))["effects"][i]["return"]);
+    operation.answer = text((*ParseJson(StepText(view).TraceLine()))["effects"][i]["return"]);
   }
 }
 

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_split.h"
 #include "stampede/core/text/json.h"
-#include "stampede/replay/driver/protocol_run.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
@@ -56,7 +56,7 @@ class CrashWatcher final : public RunObserver {
     if (const auto* crash = std::get_if<CrashNode>(&command)) Note(crash->node);
   }
 
-  const AnyRun* run = nullptr;
+  const CheckedRun* run = nullptr;
   bool saw_too_many = false;
 
  private:
@@ -256,16 +256,15 @@ std::set<std::string> ShrinkGuard::BeyondBudget(const scenario::Scenario& scenar
   return beyond;
 }
 
-bool ShrinkGuard::AdmitsCrash(const AnyRun& run, NodeId node, ReplicaSet lost) const {
-  const auto* own = dynamic_cast<const internal::ProtocolRun*>(&run);
-  if (!watches_crashes_ || own == nullptr || node.is_client()) return true;
+bool ShrinkGuard::AdmitsCrash(const CheckedRun& run, NodeId node, ReplicaSet lost) const {
+  if (!watches_crashes_ || node.is_client()) return true;
   ReplicaLosses losses;
   for (const NodeId id : ReplicaSet::First(run.slots().replicas)) {
     const bool is_down = id == node || !run.IsUp(id);
     if (is_down || run.summaries()[id.index()].recovering) losses.unavailable.Add(id);
     if (is_down && lost.Contains(id)) losses.crashed.Add(id);
   }
-  return own->IsWithinFaultModel(losses);
+  return run.world().nodes().WithinFaultModel(losses);
 }
 
 bool ShrinkGuard::LosesTooMany(const scenario::Scenario& scenario) const {

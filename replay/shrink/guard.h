@@ -44,7 +44,7 @@ class ShrinkGuard {
   // The longest clock jump that the hunt and the protocol allow.
   Duration MaxJump(const scenario::Scenario& scenario) const;
   // Whether this replica may crash now in `run`, in which the replicas `lost` never restart.
-  bool AdmitsCrash(const AnyRun& run, NodeId node, ReplicaSet lost) const;
+  bool AdmitsCrash(const CheckedRun& run, NodeId node, ReplicaSet lost) const;
 
   // The same guard, but for the faults of another scenario.
   ShrinkGuard WithFaultsOf(const scenario::Scenario& scenario) const;

@@ -8,6 +8,7 @@
 #include "stampede/replay/shrink/normalize/explicit_steps.h"
 #include "stampede/replay/shrink/polish/automatic_delivery.h"
 #include "stampede/replay/shrink/shrinker.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "tests/command.h"
 
 namespace stampede::internal {
@@ -144,7 +145,7 @@ TEST_F(ShrinkPasses, RemoveTheIdleTimeBeforeTheFaultsOfAStuckRun) {
   const Shrunk reduced = shrinker_->Reduce(best());
   Time healed_at;
   RunOutputs outputs;
-  outputs.on_step = [&](const StepView& step, const RunControl& run) {
+  outputs.on_step = [&](const StepView& step, const CheckedRun& run) {
     if (!run.healed()) healed_at = step.at;
   };
   ASSERT_TRUE(protocol_->RunScenario(reduced.scenario, false, outputs)->run.violation.has_value());

@@ -3,20 +3,23 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "stampede/scenarios/run_values.h"
 #include "stampede/sim/byzantine/liar.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
 void ByzantineEffects::OnNodeStep(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
-                                  const RunControl& run, ScenarioResult& result) {
+                                  const CheckedRun& run, ScenarioResult& result) {
   const ByzantineOptions& options = scenario.byzantine;
   const std::uint16_t identities = options.WithoutTwins(scenario.replicas);
-  const NodeId node = run.latest_node();
+  const NodeId node = run.world().latest_node();
   if (node.is_client() || !options.replicas.Contains(options.IdentityOf(node, identities))) return;
-  run.ForEachInFlight([&](const MessageName& name, bool /*held*/, std::uint64_t /*sent_in*/) {
+  run.world().network().ForEachInFlight([&](const MessageName& name, bool /*held*/,
+                                            std::uint64_t /*sent_in*/) {
     if (name.from != node) return;
     const std::string_view type = vocabulary.messages[name.type];
-    FlatFields fields = FlatFieldsOf(type, [&](ValueWriter& out) { run.WriteMessage(name, out); });
+    FlatFields fields = FlatFieldsOf(type, [&](ValueWriter& out) { WriteMessage(run, name, out); });
     for (const MessageLie& lie : options.lies) {
       const bool is_on_link =
           lie.type == type && lie.from == node && lie.to.value_or(name.to) == name.to;

@@ -9,7 +9,7 @@
 
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -17,7 +17,7 @@ class ByzantineEffects {
  public:
   // Call it after each step of a node. A message that a cut or a drop has lost is not in flight.
   void OnNodeStep(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
-                  const RunControl& run, ScenarioResult& result);
+                  const CheckedRun& run, ScenarioResult& result);
 
  private:
   std::map<NodeId, std::set<std::pair<std::string_view, FlatFields>>> sent_;  // by instance

@@ -5,6 +5,8 @@
 
 #include "stampede/scenarios/internal/field_probe.h"
 #include "stampede/scenarios/internal/holds.h"
+#include "stampede/scenarios/run_values.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -22,13 +24,15 @@ bool NeedsBoots(const Condition& term) {
          term.relation == Condition::Relation::kChanges || term.other.has_value();
 }
 
-bool HaveAllBooted(const RunControl& run) {
+bool HaveAllBooted(const CheckedRun& run) {
   return run.now() > Time() || run.steps() >= run.slots().nodes();
 }
 
-ProbedField FieldOfNode(const RunControl& run, NodeId node, const std::string& path,
+ProbedField FieldOfNode(const CheckedRun& run, NodeId node, const std::string& path,
                         bool as_state_digest = false) {
-  const auto write = [&](ValueWriter& out) { run.WriteState(node, out); };
+  const auto write = [&](ValueWriter& out) {
+    run.values().WriteState(run.world().nodes(), node, out);
+  };
   ProbedField field = ProbeField(write, path, "the state");
   // A service without fields may have a text of its own.
   const bool is_text = field.value.has_value() && field.value->kind == FieldValue::Kind::kString;
@@ -41,7 +45,7 @@ bool NamesStateDigest(const Condition& term) {
   return !term.other.has_value() && IsStateDigest(word);
 }
 
-std::vector<NodeId> SubjectsOf(const Condition& term, const RunControl& run) {
+std::vector<NodeId> SubjectsOf(const Condition& term, const CheckedRun& run) {
   if (term.node.has_value()) return {*term.node};
   std::vector<NodeId> subjects;
   for (const NodeId replica : ReplicaSet::First(run.slots().replicas)) subjects.push_back(replica);
@@ -49,18 +53,19 @@ std::vector<NodeId> SubjectsOf(const Condition& term, const RunControl& run) {
 }
 
 // "all" means all replicas of the roles that have the field.
-bool IsOfOtherRole(const ProbedField& field, const RunControl& run) {
+bool IsOfOtherRole(const ProbedField& field, const CheckedRun& run) {
   return field.is_of_other_kind && run.layout().is_declared();
 }
 
-std::string DescribeReplica(NodeId id, const RunControl& run, const Vocabulary& vocabulary) {
+std::string DescribeReplica(NodeId id, const CheckedRun& run, const Vocabulary& vocabulary) {
   if (!run.IsUp(id)) return "down";
   const ReplicaSummary& summary = run.summaries()[id.index()];
-  std::string role = !vocabulary.statuses.empty()
-                         ? std::string(vocabulary.statuses[run.StatusOf(id)])
-                     : !vocabulary.summarizes ? "up"
-                     : summary.serving        ? "serving"
-                                              : "not serving";
+  std::string role =
+      !vocabulary.statuses.empty()
+          ? std::string(vocabulary.statuses[run.world().nodes().StatusOf(id.index())])
+      : !vocabulary.summarizes ? "up"
+      : summary.serving        ? "serving"
+                               : "not serving";
   if (!vocabulary.summarizes) return role;
   if (summary.leading && role != "leader" && role != "primary") role += ", primary";
   return role + ", term " + std::to_string(summary.term) + ", last " +
@@ -80,12 +85,12 @@ bool ConditionWatch::CountsSteps(const Condition& condition) {
          std::ranges::any_of(condition.rest, CountsSteps);
 }
 
-void ConditionWatch::NoticeStep(const RunControl& run) {
-  const std::uint64_t input = run.cause().packed_name;
+void ConditionWatch::NoticeStep(const CheckedRun& run) {
+  const std::uint64_t input = run.world().cause().packed_name;
   for (std::size_t i = 0; i < size(); ++i) {
     const Condition& term = TermAt(i);
     Memory& memory = memories_[i];
-    if (term.kind == TermKind::kSent) CountSentBy(run.latest_node(), term, memory, run);
+    if (term.kind == TermKind::kSent) CountSentBy(run.world().latest_node(), term, memory, run);
     if (term.kind == TermKind::kInput && input == term.input) ++memory.events;
     if (term.kind == TermKind::kReceived && IsNameOfMessage(input) &&
         term.message.Matches(MessageName::Unpack(input)) &&
@@ -93,14 +98,13 @@ void ConditionWatch::NoticeStep(const RunControl& run) {
       ++memory.events;
     }
     if (term.kind != TermKind::kReached ||
-        term.node.value_or(run.latest_node()) != run.latest_node())
+        term.node.value_or(run.world().latest_node()) != run.world().latest_node())
       continue;
-    memory.events +=
-        static_cast<std::uint64_t>(std::ranges::count(run.latest_marks(), term.number));
+    memory.events += static_cast<std::uint64_t>(std::ranges::count(LatestMarks(run), term.number));
   }
 }
 
-void ConditionWatch::Begin(const RunControl& run) {
+void ConditionWatch::Begin(const CheckedRun& run) {
   awaits_boots_ = !HaveAllBooted(run) &&
                   (NeedsBoots(*condition_) || std::ranges::any_of(condition_->rest, NeedsBoots));
   for (std::size_t i = 0; i < size(); ++i) {
@@ -120,23 +124,25 @@ void ConditionWatch::Begin(const RunControl& run) {
 }
 
 // A misspelt field must not wait for a message or a value that may never come.
-void ConditionWatch::CheckTypes(const Condition& term, const RunControl& run) {
+void ConditionWatch::CheckTypes(const Condition& term, const CheckedRun& run) {
   if (!term.tests.empty()) MessageFits(term, run, /*of_example=*/true);
   for (const Condition::Test& test : term.tests) {
-    Fail(WhyNeverAField([&](ValueWriter& out) { run.WriteExample(*term.message.type, out); },
-                        test.path, vocabulary_.messages[*term.message.type],
-                        [&](const FieldValue& field) {
-                          return CompareWithWord(field, test.relation, test.value).status();
-                        }));
+    Fail(WhyNeverAField(
+        [&](ValueWriter& out) { run.values().WriteExample(*term.message.type, out); }, test.path,
+        vocabulary_.messages[*term.message.type],
+        [&](const FieldValue& field) {
+          return CompareWithWord(field, test.relation, test.value).status();
+        }));
   }
   if (term.kind != TermKind::kField) return;
   const auto why_never = [&](NodeId node, const std::string& path, bool compares) {
-    return WhyNeverAField([&](ValueWriter& out) { run.WriteState(node, out); }, path, "the state",
-                          [&](const FieldValue& field) {
-                            return compares
-                                       ? CompareWithWord(field, term.relation, term.value).status()
-                                       : absl::OkStatus();
-                          });
+    return WhyNeverAField(
+        [&](ValueWriter& out) { run.values().WriteState(run.world().nodes(), node, out); }, path,
+        "the state",
+        [&](const FieldValue& field) {
+          return compares ? CompareWithWord(field, term.relation, term.value).status()
+                          : absl::OkStatus();
+        });
   };
   if (!term.other.has_value()) CheckReplica(term.value, run);
   const bool has_word = !term.other.has_value() && !NamesStateDigest(term) &&
@@ -151,7 +157,7 @@ void ConditionWatch::CheckTypes(const Condition& term, const RunControl& run) {
 }
 
 // Asks every term, so that each reports its errors.
-bool ConditionWatch::Holds(const RunControl& run) {
+bool ConditionWatch::Holds(const CheckedRun& run) {
   if (awaits_boots_ && HaveAllBooted(run)) {
     awaits_boots_ = false;
     for (std::size_t i = 0; i < size(); ++i) {
@@ -169,18 +175,17 @@ bool ConditionWatch::Holds(const RunControl& run) {
   return (some || all) && error_.empty() && !awaits_boots_;
 }
 
-bool ConditionWatch::TermHolds(const Condition& term, Memory& memory, const RunControl& run) {
+bool ConditionWatch::TermHolds(const Condition& term, Memory& memory, const CheckedRun& run) {
   if (IsEvent(term)) return memory.events - memory.events_before >= term.times;
   if (term.relation == Condition::Relation::kChanges) return HasChanged(term, memory, run);
   if (term.kind == TermKind::kField) return FieldFits(term, memory, run);
   if (term.kind != TermKind::kViolation) return HoldsNow(term, run);
-  const auto* whole = dynamic_cast<const AnyRun*>(&run);
-  return whole != nullptr && whole->ended() && whole->outcome().violation.has_value();
+  return run.ended() && run.outcome().violation.has_value();
 }
 
 // Only the node that takes a step sends, so the counts of the others stay.
 void ConditionWatch::CountSentBy(NodeId sender, const Condition& term, Memory& memory,
-                                 const RunControl& run) const {
+                                 const CheckedRun& run) const {
   MessagePattern pattern = term.message;
   if (memory.sent.empty() || pattern.from.value_or(sender) != sender) return;
   pattern.from = sender;
@@ -190,7 +195,7 @@ void ConditionWatch::CountSentBy(NodeId sender, const Condition& term, Memory& m
 }
 
 // A node that is down has lost its memory, so none of its fields fits.
-bool ConditionWatch::FieldFits(const Condition& term, Memory& memory, const RunControl& run) {
+bool ConditionWatch::FieldFits(const Condition& term, Memory& memory, const CheckedRun& run) {
   std::optional<FieldValue> right;
   if (term.other.has_value()) {
     ProbedField other = FieldOfNode(run, *term.other, term.value);
@@ -220,7 +225,7 @@ bool ConditionWatch::FieldFits(const Condition& term, Memory& memory, const RunC
   return some && (all || !term.all);
 }
 
-bool ConditionWatch::MessageFits(const Condition& term, const RunControl& run, bool of_example) {
+bool ConditionWatch::MessageFits(const Condition& term, const CheckedRun& run, bool of_example) {
   bool all = true;
   for (const Condition::Test& test : term.tests) {
     const std::string type(vocabulary_.messages[*term.message.type]);
@@ -229,7 +234,8 @@ bool ConditionWatch::MessageFits(const Condition& term, const RunControl& run, b
     const std::string message =
         of_example ? "" : "event.Receive.message." + (is_of_part ? "" : type);
     const auto write = [&](ValueWriter& out) {
-      of_example ? run.WriteExample(*term.message.type, out) : run.WriteInput(out);
+      of_example ? run.values().WriteExample(*term.message.type, out)
+                 : run.values().WriteInput(run.world().nodes(), out);
     };
     ProbedField field = ProbeField(write, message + "." + test.path, type);
     CheckReplica(test.value, run);
@@ -243,7 +249,7 @@ bool ConditionWatch::MessageFits(const Condition& term, const RunControl& run, b
   return all;
 }
 
-bool ConditionWatch::HasChanged(const Condition& term, Memory& memory, const RunControl& run) {
+bool ConditionWatch::HasChanged(const Condition& term, Memory& memory, const CheckedRun& run) {
   const Values now = ValuesOf(term, memory, run);
   bool some = false;
   bool all = true;
@@ -262,7 +268,7 @@ bool ConditionWatch::HasChanged(const Condition& term, Memory& memory, const Run
   return some && (all || !term.all);
 }
 
-void ConditionWatch::CheckReplica(const std::string& word, const RunControl& run) {
+void ConditionWatch::CheckReplica(const std::string& word, const CheckedRun& run) {
   const auto node = NodeId::Parse(word);
   if (!node.has_value() || node->is_client() || run.slots().Exists(*node)) return;
   Fail("there is no " + word + " among " + std::to_string(run.slots().replicas) +
@@ -270,13 +276,11 @@ void ConditionWatch::CheckReplica(const std::string& word, const RunControl& run
 }
 
 ConditionWatch::Values ConditionWatch::ValuesOf(const Condition& term, Memory& memory,
-                                                const RunControl& run) {
+                                                const CheckedRun& run) {
   Values values;
   if (term.kind == TermKind::kFact) {
-    const auto* whole = dynamic_cast<const AnyRun*>(&run);
     std::string known;
-    for (const auto& [about, text] :
-         whole == nullptr ? decltype(whole->GhostFacts())() : whole->GhostFacts()) {
+    for (const auto& [about, text] : run.checks().Describe()) {
       if (about == term.path) values.push_back(FieldValue{FieldValue::Kind::kString, 0, text});
       known += " " + about;
     }
@@ -313,7 +317,7 @@ std::string ConditionWatch::Unseen(bool after_not) const {
   return "";
 }
 
-std::string ConditionWatch::Describe(const RunControl& run) const {
+std::string ConditionWatch::Describe(const CheckedRun& run) const {
   std::string text;
   for (std::size_t i = 0; i < size(); ++i) {
     const std::string term = DescribeTerm(TermAt(i), memories_[i], run);
@@ -323,7 +327,7 @@ std::string ConditionWatch::Describe(const RunControl& run) const {
 }
 
 std::string ConditionWatch::DescribeTerm(const Condition& term, const Memory& memory,
-                                         const RunControl& run) const {
+                                         const CheckedRun& run) const {
   if (IsEvent(term)) {
     Condition event = term;
     event.rest.clear();
@@ -347,18 +351,18 @@ std::string ConditionWatch::DescribeTerm(const Condition& term, const Memory& me
 }
 
 bool PassesTests(const std::vector<Condition::Test>& tests, std::string_view type,
-                 std::optional<MessageName> name, const RunControl& run) {
+                 std::optional<MessageName> name, const CheckedRun& run) {
   // A path cannot name a part's message, which has a dot.
   const std::string message(type.find('.') == std::string_view::npos ? type : "");
   return std::ranges::all_of(tests, [&](const Condition::Test& test) {
-    const ProbedField field = ProbeField([&](ValueWriter& out) { run.WriteMessage(name, out); },
+    const ProbedField field = ProbeField([&](ValueWriter& out) { WriteMessage(run, name, out); },
                                          message + "." + test.path, type);
     return field.value.has_value() &&
            CompareWithWord(*field.value, test.relation, test.value).value_or(false);
   });
 }
 
-std::string DescribeReplicas(const RunControl& run, const Vocabulary& vocabulary) {
+std::string DescribeReplicas(const CheckedRun& run, const Vocabulary& vocabulary) {
   std::string text;
   for (const NodeId id : ReplicaSet::First(run.slots().replicas))
     text += (text.empty() ? "now " : "; ") + id.ToString() + ": " +

@@ -11,7 +11,7 @@
 
 #include "stampede/scenarios/condition.h"
 #include "stampede/scenarios/internal/field_value.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -27,10 +27,10 @@ class ConditionWatch {
 
   const Condition& condition() const { return *condition_; }
   // Call once after each step.
-  void NoticeStep(const RunControl& run);
+  void NoticeStep(const CheckedRun& run);
   // `changes` and `again` refer to this moment. Call it before Holds().
-  void Begin(const RunControl& run);
-  bool Holds(const RunControl& run);
+  void Begin(const CheckedRun& run);
+  bool Holds(const CheckedRun& run);
 
   // Why the condition makes no sense, such as a field that does not exist; "" if it does.
   const std::string& error() const { return error_; }
@@ -38,7 +38,7 @@ class ConditionWatch {
   // whose term has held for that reason.
   std::string Unseen(bool after_not = false) const;
   // What the condition's terms are now: "r1.log.size is 2, r1 is follower".
-  std::string Describe(const RunControl& run) const;
+  std::string Describe(const CheckedRun& run) const;
 
  private:
   using Values = std::vector<std::optional<FieldValue>>;  // by subject
@@ -54,19 +54,19 @@ class ConditionWatch {
   const Condition& TermAt(std::size_t i) const {
     return i == 0 ? *condition_ : condition_->rest[i - 1];
   }
-  bool TermHolds(const Condition& term, Memory& memory, const RunControl& run);
-  bool FieldFits(const Condition& term, Memory& memory, const RunControl& run);
+  bool TermHolds(const Condition& term, Memory& memory, const CheckedRun& run);
+  bool FieldFits(const Condition& term, Memory& memory, const CheckedRun& run);
   // Tests the latest input, or a message of the type with its default values.
-  bool MessageFits(const Condition& term, const RunControl& run, bool of_example);
+  bool MessageFits(const Condition& term, const CheckedRun& run, bool of_example);
   // Fails if the types lack a field of the term, or can never have its value.
-  void CheckTypes(const Condition& term, const RunControl& run);
-  void CheckReplica(const std::string& word, const RunControl& run);
-  bool HasChanged(const Condition& term, Memory& memory, const RunControl& run);
-  Values ValuesOf(const Condition& term, Memory& memory, const RunControl& run);
+  void CheckTypes(const Condition& term, const CheckedRun& run);
+  void CheckReplica(const std::string& word, const CheckedRun& run);
+  bool HasChanged(const Condition& term, Memory& memory, const CheckedRun& run);
+  Values ValuesOf(const Condition& term, Memory& memory, const CheckedRun& run);
   void CountSentBy(NodeId sender, const Condition& term, Memory& memory,
-                   const RunControl& run) const;
+                   const CheckedRun& run) const;
   std::string DescribeTerm(const Condition& term, const Memory& memory,
-                           const RunControl& run) const;
+                           const CheckedRun& run) const;
   void Fail(const std::string& error);
 
   std::shared_ptr<const Condition> condition_;
@@ -78,12 +78,12 @@ class ConditionWatch {
   std::string error_;
 };
 
-// Whether the fields of a message pass all tests. See RunControl::WriteMessage() for `name`.
+// Whether the fields of a message pass all tests. See CheckedRun::WriteMessage() for `name`.
 bool PassesTests(const std::vector<Condition::Test>& tests, std::string_view type,
-                 std::optional<MessageName> name, const RunControl& run);
+                 std::optional<MessageName> name, const CheckedRun& run);
 
 // "r0: leader, term 1, last 3, committed 2; r1: down"
-std::string DescribeReplicas(const RunControl& run, const Vocabulary& vocabulary);
+std::string DescribeReplicas(const CheckedRun& run, const Vocabulary& vocabulary);
 
 }  // namespace stampede::internal
 

@@ -52,14 +52,14 @@ void ContinuedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
   leaves_entropy_ = false;
 }
 
-void ContinuedAdversary::TakeOver(RunControl& run) {
+void ContinuedAdversary::TakeOver(CheckedRun& run) {
   const NamedDraws draw(SubKey(seed_, "after the scenario"));
   run.Do(MakeAutomatic{});
   const std::int64_t timeout = shape().timeout.microseconds() / shape().window.microseconds();
   kept_windows_ = keeps_faults_
                       ? static_cast<std::uint64_t>(draw.Logarithmic("kept", 1, 8 * timeout + 8) - 1)
                       : 0;
-  first_ = run.window_start();
+  first_ = run.world().window_start();
   StartInner(seed_, shape());
   FaultState faults;
   faults.Reset(run.slots());
@@ -131,8 +131,8 @@ std::optional<SeededAdversary::Horizon> ContinuedAdversary::HorizonOf(const AnyW
   return horizon;
 }
 
-DriverAct ContinuingDriver::Next(RunControl& run) {
-  auto& adversary = static_cast<ContinuedAdversary&>(run.adversary());
+DriverAct ContinuingDriver::Next(CheckedRun& run) {
+  auto& adversary = static_cast<ContinuedAdversary&>(run.adversary().get());
   if (plays_) {
     const DriverAct act = scenario_.Next(run);
     if (act != DriverAct::kDone) return act;

@@ -29,9 +29,9 @@ class ContinuedAdversary final : public WrappingAdversary {
   std::unique_ptr<Adversary> Clone() const override { return nullptr; }
 
   ScenarioAdversary& of_scenario() { return of_scenario_; }
-  void TakeOver(RunControl& run);
+  void TakeOver(CheckedRun& run);
   // Whether the strategy has had its steps.
-  bool IsOver(const RunControl& run) const {
+  bool IsOver(const CheckedRun& run) const {
     return run.steps() - first_->step >= shape().fault_events;
   }
 
@@ -66,8 +66,8 @@ class ContinuingDriver final : public RunDriver {
   std::unique_ptr<RunDriver> Clone() const override {
     return std::make_unique<ContinuingDriver>(*this);
   }
-  DriverAct Next(RunControl& run) override;
-  void AfterStep(RunControl& run) override {
+  DriverAct Next(CheckedRun& run) override;
+  void AfterStep(CheckedRun& run) override {
     if (plays_) scenario_.AfterStep(run);
   }
 

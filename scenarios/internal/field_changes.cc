@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "stampede/scenarios/internal/field_probe.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -15,7 +16,7 @@ std::size_t FieldChanges::NumberOf(NodeId node, const std::string& path) {
   return fields_.size() - 1;
 }
 
-FieldChanges::Reader FieldChanges::ReaderOf(const Condition& condition, const RunControl& run) {
+FieldChanges::Reader FieldChanges::ReaderOf(const Condition& condition, const CheckedRun& run) {
   std::vector<Condition> terms = condition.rest;
   terms.push_back(condition);
   // The digest of a state machine may change while its fields stay. So may the role of a replica
@@ -35,16 +36,21 @@ FieldChanges::Reader FieldChanges::ReaderOf(const Condition& condition, const Ru
   return reader;
 }
 
-void FieldChanges::Look(const RunControl& run) {
+void FieldChanges::Look(const CheckedRun& run) {
   ++looks_;
   const std::uint64_t steps = run.steps() - std::exchange(steps_, run.steps());
   const bool boots = std::exchange(boots_, run.now() == Time());
   for (Field& field : fields_) {
     const bool is_other =
         !std::exchange(field.is_read, true) || boots || field.is_up != run.IsUp(field.node);
-    if (!is_other && (steps == 0 || (steps == 1 && field.node != run.latest_node()))) continue;
+    if (!is_other && (steps == 0 || (steps == 1 && field.node != run.world().latest_node())))
+      continue;
     std::optional<FieldValue> value =
-        ProbeField([&](ValueWriter& out) { run.WriteState(field.node, out); }, field.path, "")
+        ProbeField(
+            [&](ValueWriter& out) {
+              run.values().WriteState(run.world().nodes(), field.node, out);
+            },
+            field.path, "")
             .value;
     if (is_other || value.has_value() != field.value.has_value() ||
         (value.has_value() && !IsUnchanged(*field.value, *value)))

@@ -11,7 +11,7 @@
 
 #include "stampede/scenarios/condition.h"
 #include "stampede/scenarios/internal/field_value.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -23,9 +23,9 @@ class FieldChanges {
     std::optional<std::uint64_t> asked_at;
   };
 
-  Reader ReaderOf(const Condition& condition, const RunControl& run);
+  Reader ReaderOf(const Condition& condition, const CheckedRun& run);
   // Call after each step and command.
-  void Look(const RunControl& run);
+  void Look(const CheckedRun& run);
   // Whether the condition may be otherwise than at the last call.
   bool MayDiffer(Reader& reader) const;
 

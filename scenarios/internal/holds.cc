@@ -2,6 +2,8 @@
 
 #include <optional>
 
+#include "stampede/sim/engine/checked_run.h"
+
 namespace stampede::internal {
 namespace {
 
@@ -12,9 +14,9 @@ void ForNodes(std::optional<NodeId> only, const NodeSlots& slots, const F& f) {
   for (std::size_t slot = 0; slot < slots.nodes(); ++slot) f(slots.IdOf(slot));
 }
 
-bool IsInState(NodeId node, Condition::State state, const RunControl& run) {
+bool IsInState(NodeId node, Condition::State state, const CheckedRun& run) {
   using enum Condition::State;
-  if (state == kWaiting) return run.HasWork(node.index());
+  if (state == kWaiting) return run.world().workload().HasWork(node.index());
   if (state == kUp || state == kDown || !run.IsUp(node))
     return state == (run.IsUp(node) ? kUp : kDown);
   const ReplicaSummary& summary = run.summaries()[node.index()];
@@ -27,10 +29,11 @@ bool IsInState(NodeId node, Condition::State state, const RunControl& run) {
   }
 }
 
-bool HoldsFor(NodeId node, const Condition& term, const RunControl& run) {
+bool HoldsFor(NodeId node, const Condition& term, const CheckedRun& run) {
   if (term.kind == Condition::Kind::kState) return IsInState(node, term.state, run) != term.negated;
   if (term.kind == Condition::Kind::kStatus)
-    return (run.IsUp(node) && run.StatusOf(node) == term.number) != term.negated;
+    return (run.IsUp(node) && run.world().nodes().StatusOf(node.index()) == term.number) !=
+           term.negated;
   const std::uint64_t right =
       term.other.has_value()
           ? NumberOf(run.summaries()[term.other->index()], *ParseEnum<Condition::Field>(term.value))
@@ -40,11 +43,12 @@ bool HoldsFor(NodeId node, const Condition& term, const RunControl& run) {
 
 }  // namespace
 
-bool HoldsNow(const Condition& term, const RunControl& run) {
-  if (term.kind == Condition::Kind::kQuiet) return run.in_flight() == run.held();
+bool HoldsNow(const Condition& term, const CheckedRun& run) {
+  if (term.kind == Condition::Kind::kQuiet)
+    return run.world().network().in_flight() == run.world().network().held();
   if (term.kind == Condition::Kind::kClientsDone) {
     for (std::uint16_t client = 0; client < run.slots().clients; ++client) {
-      if (run.HasWork(client)) return false;
+      if (run.world().workload().HasWork(client)) return false;
     }
     return true;
   }
@@ -63,12 +67,12 @@ bool HoldsNow(const Condition& term, const RunControl& run) {
   return some && (all || !term.all);
 }
 
-std::uint64_t CountSent(const MessagePattern& pattern, const RunControl& run,
+std::uint64_t CountSent(const MessagePattern& pattern, const CheckedRun& run,
                         std::size_t message_types) {
   std::uint64_t count = 0;
   if (pattern.count.has_value() &&
       pattern.copy != 0) {  // the network makes copies, and counts none
-    run.ForEachInFlight([&](const MessageName& name, bool, std::uint64_t) {
+    run.world().network().ForEachInFlight([&](const MessageName& name, bool, std::uint64_t) {
       count += pattern.Matches(name) ? 1 : 0;
     });
     return count;
@@ -78,7 +82,7 @@ std::uint64_t CountSent(const MessagePattern& pattern, const RunControl& run,
   ForNodes(pattern.from, slots, [&](NodeId from) {
     ForNodes(pattern.to, slots, [&](NodeId to) {
       for (std::size_t type = pattern.type.value_or(0); type < end; ++type) {
-        const std::uint32_t sent = run.CountSent(from, to, type);
+        const std::uint32_t sent = run.world().network().CountSent(from, to, type);
         count += pattern.count.has_value() ? std::uint64_t{sent >= *pattern.count} : sent;
       }
     });

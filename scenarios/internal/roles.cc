@@ -8,6 +8,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/scenarios/internal/layout_json.h"
 #include "stampede/scenarios/internal/step_reader.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -63,7 +64,7 @@ bool PutNodeInStep(Json& step, std::string_view role, NodeId node) {
 }
 
 // Of a group, the one with the highest term: a deposed leader may still believe that it leads.
-absl::StatusOr<NodeId> FindLeader(const RunControl& run) {
+absl::StatusOr<NodeId> FindLeader(const CheckedRun& run) {
   std::optional<NodeId> leader;
   const ClusterLayout layout = run.layout();
   for (const NodeId id : ReplicaSet::First(run.slots().replicas)) {
@@ -82,7 +83,7 @@ absl::StatusOr<NodeId> FindLeader(const RunControl& run) {
 }
 
 absl::StatusOr<NodeId> FindFollower(std::optional<NodeId> other, std::uint64_t draw,
-                                    const RunControl& run) {
+                                    const CheckedRun& run) {
   const auto leader = FindLeader(run);
   if (!leader.ok() && run.layout().size() > 1) return leader;
   std::vector<NodeId> followers;
@@ -138,7 +139,7 @@ absl::StatusOr<scenario::Step> ReadStepWithRoles(const Json& json, const std::st
 
 absl::StatusOr<scenario::Action> RoleCast::ActionOf(const scenario::Step& step, std::uint64_t draw,
                                                     const Vocabulary& vocabulary,
-                                                    const RunControl& run) {
+                                                    const CheckedRun& run) {
   Json json = *ParseJson(step.with_roles);
   for (std::size_t role = 0; role < kCastRoles.size(); ++role) {
     if (Json tried = json; !PutNodeInStep(tried, kCastRoles[role], NodeId())) continue;

@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/core/text/json.h"
 #include "stampede/scenarios/scenario.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -23,7 +23,7 @@ class RoleCast {
  public:
   // The step's action with the replicas that have its roles now. `draw` chooses among followers.
   absl::StatusOr<scenario::Action> ActionOf(const scenario::Step& step, std::uint64_t draw,
-                                            const Vocabulary& vocabulary, const RunControl& run);
+                                            const Vocabulary& vocabulary, const CheckedRun& run);
 
  private:
   std::optional<NodeId> leader_;

@@ -15,7 +15,7 @@
 #include "stampede/scenarios/condition.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/sim/adversaries/adversary.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 
@@ -44,9 +44,9 @@ class ScenarioAdversary final : public Adversary {
   }
 
   // Whether a rule applies to the message that the run is sending.
-  using Filter = std::function<bool(const RunControl&)>;
+  using Filter = std::function<bool(const CheckedRun&)>;
   // Filters look at this run. A fork must set its own.
-  void SetRun(const RunControl& run) { run_ = &run; }
+  void SetRun(const CheckedRun& run) { run_ = &run; }
 
   // Adds a rule that applies `fault` to the next matching message, or with `every` to all later
   // ones. Rules that name the same message are combined. Returns the rule's number.
@@ -249,7 +249,7 @@ class ScenarioAdversary final : public Adversary {
   }
 
   AnyAdversary beneath_;
-  const RunControl* run_ = nullptr;
+  const CheckedRun* run_ = nullptr;
   bool hold_all_ = false;
   std::vector<MessageRule> rules_;
   absl::flat_hash_map<std::uint64_t, std::size_t> by_name_;  // rules about one named message

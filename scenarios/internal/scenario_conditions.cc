@@ -5,6 +5,7 @@
 
 #include "stampede/core/text/time_text.h"
 #include "stampede/scenarios/internal/holds.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -31,7 +32,7 @@ const Condition* LooksBack(const scenario::Action& action) {
 }  // namespace
 
 void ScenarioConditions::Start(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
-                               const RunControl& run) {
+                               const CheckedRun& run) {
   vocabulary_ = vocabulary;
   for (std::size_t i = 0; i < scenario.steps.size(); ++i) {
     if (const auto* when = std::get_if<scenario::When>(&scenario.steps[i].trigger))
@@ -44,7 +45,7 @@ void ScenarioConditions::Start(const scenario::Scenario& scenario, const Vocabul
 }
 
 void ScenarioConditions::WaitFor(std::size_t step, const Condition& condition,
-                                 const RunControl& run) {
+                                 const CheckedRun& run) {
   if (IsThreshold(condition)) {
     Condition any = condition;
     any.number = 0;
@@ -63,12 +64,12 @@ void ScenarioConditions::WaitFor(std::size_t step, const Condition& condition,
   trigger->second.steps.push_back(step);
 }
 
-void ScenarioConditions::NoticeStep(const RunControl& run) {
+void ScenarioConditions::NoticeStep(const CheckedRun& run) {
   for (auto& [text, trigger] : triggers_) trigger.watch.NoticeStep(run);
   for (auto& [step, watch] : watches_) watch.NoticeStep(run);
 }
 
-std::vector<std::size_t> ScenarioConditions::Look(const RunControl& run) {
+std::vector<std::size_t> ScenarioConditions::Look(const CheckedRun& run) {
   changes_.Look(run);
   IsMet(run);
   LookAtForbidden(run);
@@ -94,13 +95,13 @@ std::vector<std::size_t> ScenarioConditions::Look(const RunControl& run) {
 
 ConditionWatch& ScenarioConditions::BeginWatch(std::size_t step, const Condition& condition,
                                                ConditionWatch::Counts counts,
-                                               const RunControl& run) {
+                                               const CheckedRun& run) {
   ConditionWatch& watch = watches_.try_emplace(step, condition, vocabulary_, counts).first->second;
   watch.Begin(run);
   return watch;
 }
 
-bool ScenarioConditions::Holds(std::size_t step, ConditionWatch& watch, const RunControl& run) {
+bool ScenarioConditions::Holds(std::size_t step, ConditionWatch& watch, const CheckedRun& run) {
   const bool holds = watch.Holds(run);
   if (!watch.error().empty()) Fail(step, watch.error());
   if (const std::string field = holds ? watch.Unseen(/*after_not=*/true) : ""; !field.empty())
@@ -109,12 +110,12 @@ bool ScenarioConditions::Holds(std::size_t step, ConditionWatch& watch, const Ru
 }
 
 void ScenarioConditions::BeginWait(std::size_t step, const Condition& condition,
-                                   const RunControl& run) {
+                                   const CheckedRun& run) {
   BeginWatch(step, condition, ConditionWatch::Counts::kWholeRun, run);
   waiting_ = step;
 }
 
-bool ScenarioConditions::IsMet(const RunControl& run) {
+bool ScenarioConditions::IsMet(const CheckedRun& run) {
   if (waiting_.has_value() && Holds(*waiting_, watches_.at(*waiting_), run)) {
     watches_.erase(*waiting_);
     waiting_.reset();
@@ -122,14 +123,14 @@ bool ScenarioConditions::IsMet(const RunControl& run) {
   return !waiting_.has_value();
 }
 
-std::string ScenarioConditions::GiveUpWait(const RunControl& run) {
+std::string ScenarioConditions::GiveUpWait(const CheckedRun& run) {
   const std::size_t step = *std::exchange(waiting_, std::nullopt);
   return watches_.extract(step).mapped().Describe(run);
 }
 
 bool ScenarioConditions::HasFields(std::size_t step, const MessagePattern& pattern,
                                    const std::vector<Condition::Test>& tests,
-                                   const RunControl& run) {
+                                   const CheckedRun& run) {
   Condition received;
   received.kind = Condition::Kind::kReceived;
   received.message = pattern;
@@ -141,7 +142,7 @@ bool ScenarioConditions::HasFields(std::size_t step, const MessagePattern& patte
 }
 
 void ScenarioConditions::Check(std::size_t step, const Condition& condition,
-                               const RunControl& run) {
+                               const CheckedRun& run) {
   ConditionWatch& watch = BeginWatch(step, condition, ConditionWatch::Counts::kWholeRun, run);
   const auto changes = [](const Condition& term) {
     return term.relation == Condition::Relation::kChanges;
@@ -159,7 +160,7 @@ void ScenarioConditions::Check(std::size_t step, const Condition& condition,
 }
 
 void ScenarioConditions::Forbid(std::size_t step, const scenario::Never& never,
-                                const RunControl& run) {
+                                const CheckedRun& run) {
   BeginWatch(step, never.condition, ConditionWatch::Counts::kFromBegin, run);
   Forbidden& forbidden =
       forbidden_[step] = {std::nullopt, run.steps(), changes_.ReaderOf(never.condition, run)};
@@ -168,7 +169,7 @@ void ScenarioConditions::Forbid(std::size_t step, const scenario::Never& never,
   LookAtForbidden(run);
 }
 
-void ScenarioConditions::LookAtForbidden(const RunControl& run) {
+void ScenarioConditions::LookAtForbidden(const CheckedRun& run) {
   for (auto i = forbidden_.begin(); i != forbidden_.end() && !failure_.has_value();) {
     const std::size_t step = i->first;
     Forbidden& forbidden = (i++)->second;
@@ -192,7 +193,7 @@ void ScenarioConditions::EndForbidden(std::size_t step) {
   forbidden_.erase(step);
 }
 
-void ScenarioConditions::Conclude(const RunControl& run) {
+void ScenarioConditions::Conclude(const CheckedRun& run) {
   while (!forbidden_.empty()) {
     const auto [step, forbidden] = *forbidden_.begin();
     if (forbidden.until.has_value() && run.now() < *forbidden.until && !run.settled()) {

@@ -13,7 +13,7 @@
 #include "stampede/scenarios/internal/condition_watch.h"
 #include "stampede/scenarios/internal/field_changes.h"
 #include "stampede/scenarios/scenario.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -27,27 +27,27 @@ class ScenarioConditions {
 
   // Call before the run's first step.
   void Start(const scenario::Scenario& scenario, const Vocabulary& vocabulary,
-             const RunControl& run);
+             const CheckedRun& run);
   // Call once after each step of a node.
-  void NoticeStep(const RunControl& run);
+  void NoticeStep(const CheckedRun& run);
   // Call after each step and command. Returns the steps whose `when` has come, in order.
-  std::vector<std::size_t> Look(const RunControl& run);
+  std::vector<std::size_t> Look(const CheckedRun& run);
 
   // An `until` step begins to wait. IsMet() stays true once the condition has held.
-  void BeginWait(std::size_t step, const Condition& condition, const RunControl& run);
-  bool IsMet(const RunControl& run);
+  void BeginWait(std::size_t step, const Condition& condition, const CheckedRun& run);
+  bool IsMet(const CheckedRun& run);
   // Ends the wait in vain, and says what holds instead.
-  std::string GiveUpWait(const RunControl& run);
+  std::string GiveUpWait(const CheckedRun& run);
 
   // Fails the step unless such messages can have fields that pass the tests.
   bool HasFields(std::size_t step, const MessagePattern& pattern,
-                 const std::vector<Condition::Test>& tests, const RunControl& run);
-  void Check(std::size_t step, const Condition& condition, const RunControl& run);
-  void Forbid(std::size_t step, const scenario::Never& never, const RunControl& run);
+                 const std::vector<Condition::Test>& tests, const CheckedRun& run);
+  void Check(std::size_t step, const Condition& condition, const CheckedRun& run);
+  void Forbid(std::size_t step, const scenario::Never& never, const CheckedRun& run);
   // The time until which the run must go on for the `never` steps that have a span.
   Time watched_until() const { return watched_until_; }
   // Call when the run has gone well. Fails a `never` that had nothing to look at.
-  void Conclude(const RunControl& run);
+  void Conclude(const CheckedRun& run);
 
   const std::optional<Failure>& failure() const { return failure_; }
   // By step: a field that did not exist, so that a `not` before its term compared nothing.
@@ -66,11 +66,11 @@ class ScenarioConditions {
     FieldChanges::Reader reader;
   };
 
-  void WaitFor(std::size_t step, const Condition& condition, const RunControl& run);
+  void WaitFor(std::size_t step, const Condition& condition, const CheckedRun& run);
   ConditionWatch& BeginWatch(std::size_t step, const Condition& condition,
-                             ConditionWatch::Counts counts, const RunControl& run);
-  bool Holds(std::size_t step, ConditionWatch& watch, const RunControl& run);
-  void LookAtForbidden(const RunControl& run);
+                             ConditionWatch::Counts counts, const CheckedRun& run);
+  bool Holds(std::size_t step, ConditionWatch& watch, const CheckedRun& run);
+  void LookAtForbidden(const CheckedRun& run);
   void EndForbidden(std::size_t step);
   void Fail(std::size_t step, std::string why);
 

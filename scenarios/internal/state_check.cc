@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "stampede/scenarios/internal/field_value.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -79,11 +80,11 @@ std::vector<std::string> KeysOf(const Json& object) {
 
 }  // namespace
 
-Json StateAsFarAs(const Json& is, NodeId node, const RunControl& run) {
+Json StateAsFarAs(const Json& is, NodeId node, const CheckedRun& run) {
   const auto state = [&](bool state_digests) {
     return WrittenJson([&](ValueWriter& out) {
       NamedFields named(is, state_digests, out);
-      run.WriteState(node, named);
+      run.values().WriteState(run.world().nodes(), node, named);
     });
   };
   // A service without fields may have a text of its own.

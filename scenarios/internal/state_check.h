@@ -5,13 +5,13 @@
 #include <string>
 
 #include "stampede/core/text/json.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
 // The node's state as far as `is` names its fields. The others are null. A state machine is
 // "state DIGEST" if `is` has it in that form.
-Json StateAsFarAs(const Json& is, NodeId node, const RunControl& run);
+Json StateAsFarAs(const Json& is, NodeId node, const CheckedRun& run);
 
 // Describes each difference between `found` and the expected `is`; "" if none. `is` may omit fields
 // of objects at any depth, but must list every element of a list.

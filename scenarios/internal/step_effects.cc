@@ -9,6 +9,8 @@
 
 #include "stampede/core/values/visit.h"
 #include "stampede/scenarios/internal/why_ineffective.h"
+#include "stampede/scenarios/run_values.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede::internal {
@@ -82,19 +84,19 @@ void StepEffects::Start(const scenario::Scenario& scenario) {
     steps_.emplace_back().items.resize(LengthOfList(step.action));
 }
 
-void StepEffects::OnBegin(std::size_t step, const RunControl& run) {
+void StepEffects::OnBegin(std::size_t step, const CheckedRun& run) {
   if (!is_on()) return;
   steps_[step].began = run.now();
   first_timers_.clear();
   if (run.settings().manual_timers) return;
-  run.ForEachTimer([&](NodeId node, std::uint64_t, Time due) {
+  ForEachTimer(run, [&](NodeId node, std::uint64_t, Time due) {
     Time& first = first_timers_.try_emplace(node, due).first->second;
     first = std::min(first, due);
   });
 }
 
 void StepEffects::OnPerformed(std::size_t step, const scenario::Action& action,
-                              const RunControl& run) {
+                              const CheckedRun& run) {
   if (!is_on()) return;
   for (ItemRecord& item : steps_[step].items) item.active_until = run.now();
   if (AlwaysHasEffect(action)) Touch({step});
@@ -150,9 +152,9 @@ void StepEffects::OnTime(Time now) {
   }
 }
 
-void StepEffects::OnNodeStep(const RunControl& run) {
+void StepEffects::OnNodeStep(const CheckedRun& run) {
   if (adversary_ == nullptr) return;
-  const NodeId node = run.latest_node();
+  const NodeId node = run.world().latest_node();
   OnTime(run.now());
   if (!node.is_client()) OnHit({FaultHit::kStep, node});
   std::erase_if(unseen_, [&](const Unseen& change) {
@@ -160,7 +162,7 @@ void StepEffects::OnNodeStep(const RunControl& run) {
     if (is_seen) Touch(change.item);
     return is_seen;
   });
-  if (static_cast<NameKind>(run.cause().packed_name >> 56) != NameKind::kInvoke) return;
+  if (static_cast<NameKind>(run.world().cause().packed_name >> 56) != NameKind::kInvoke) return;
   std::deque<std::size_t>& queued = queued_invocations_[node];
   if (queued.empty()) return;
   Touch({queued.front()});
@@ -179,7 +181,7 @@ void StepEffects::OnHit(const FaultHit& hit) {
 std::vector<IneffectiveStep> StepEffects::Explain(const scenario::Scenario& scenario,
                                                   std::size_t step, const scenario::Action& action,
                                                   const Vocabulary& vocabulary,
-                                                  const RunControl& run) const {
+                                                  const CheckedRun& run) const {
   const StepRecord& record = steps_[step];
   if (record.items.empty()) return {{step, 0, "its list is empty"}};
   const std::vector<std::uint32_t>& written = scenario.steps[step].written_items.value;

@@ -13,7 +13,7 @@
 #include "stampede/scenarios/internal/scenario_adversary.h"
 #include "stampede/scenarios/scenario.h"
 #include "stampede/scenarios/scenario_result.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 
@@ -42,12 +42,12 @@ class StepEffects final : public FaultHitListener {
   bool is_on() const { return !steps_.empty(); }
 
   // The driver is about to perform a step, or to arm it.
-  void OnBegin(std::size_t step, const RunControl& run);
-  void OnPerformed(std::size_t step, const scenario::Action& action, const RunControl& run);
+  void OnBegin(std::size_t step, const CheckedRun& run);
+  void OnPerformed(std::size_t step, const scenario::Action& action, const CheckedRun& run);
   void OnSkipped(std::size_t step, const std::string& why);
   void Touch(StepItem item);
   // Call these after each step of a node, and before faults end.
-  void OnNodeStep(const RunControl& run);
+  void OnNodeStep(const CheckedRun& run);
   void OnTime(Time now);
   void OnHit(const FaultHit& hit) override;
 
@@ -55,7 +55,7 @@ class StepEffects final : public FaultHitListener {
   // The items of a step that have touched nothing. `action` is its action, with its roles cast.
   std::vector<IneffectiveStep> Explain(const scenario::Scenario& scenario, std::size_t step,
                                        const scenario::Action& action, const Vocabulary& vocabulary,
-                                       const RunControl& run) const;
+                                       const CheckedRun& run) const;
 
  private:
   struct ItemRecord {

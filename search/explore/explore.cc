@@ -26,6 +26,7 @@
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/sim/adversaries/adversary.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {

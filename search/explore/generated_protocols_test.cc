@@ -15,6 +15,7 @@
 #include "stampede/core/text/json.h"
 #include "stampede/explore/explore.h"
 #include "stampede/explore/typed_explorer.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "tests/table_protocol.h"
 
@@ -80,7 +81,7 @@ class Spending final : public WholeRunObserver {
       spent_.repeat += received_.insert(name.Packed()).second ? 0u : 1u;
     }
     if (!IsWithinBounds() || testing::Test::HasFailure()) return;
-    story_ += step.text->Show(step) + "\n";
+    story_ += StepText(step).Show() + "\n";
     EXPECT_TRUE(std::ranges::includes(searched_.sights, step_.sights) &&
                 std::ranges::includes(searched_.reactions, step_.reactions))
         << "The search misses the last step of:\n"

@@ -26,7 +26,7 @@ std::pair<std::string_view, int> SplitAction(std::string_view name) {
 }  // namespace
 
 void SeededAdversary::StartAction(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const FaultChoice& choice = world.settings().faults;
   // The salt of the workload differs also between runs that go on from one scenario.
   const internal::NamedDraws of_run(SubKey(world.settings().workload.salt, "actions"));

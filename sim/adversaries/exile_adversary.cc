@@ -47,7 +47,7 @@ void ExileAdversary::CutOff(FaultState& faults) const {
 void ExileAdversary::Direct(CheckedRun& run) {
   if (DirectsRepair(run)) return;
   if (!std::exchange(is_due_, false)) return run.Wait(AnyWorld::kForever);
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   members_ = world.nodes().NewestMembers(world.up());
   if (!is_away_) return Leave(run);
   moved_for_ = HasMovedOn(members_) ? moved_for_ + 1 : 0;
@@ -83,7 +83,7 @@ void ExileAdversary::Leave(CheckedRun& run) {
     exile_ = *member;
     known_.Remove(exile_);
   }
-  FaultState faults = run.any_world().faults();
+  FaultState faults = run.world().faults();
   CutOff(faults);
   Count(FaultKind::kPartition);
   run.Do(ChangeFaults{std::move(faults)});

@@ -51,7 +51,7 @@ void FailoverAdversary::OnReplicaChange(NodeId node, const ReplicaSummary& befor
 void FailoverAdversary::Direct(CheckedRun& run) {
   if (!is_due_) return run.Wait(AnyWorld::kForever);
   // A protocol may promise nothing beside a replica that is paused or cut off, and survive a crash.
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (world.nodes().facts().bounds_leaders && Allows(FaultKind::kCrash) &&
       Chance(Draw(key_, 3), kMillion / 3)) {
     CrashPoint crash;

@@ -78,7 +78,7 @@ void PacedAdversary::Start(std::uint64_t seed, const SwarmShape& shape) {
 }
 
 void PacedAdversary::Direct(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (is_over_ && !is_extended_ && server_faults_.has_value() && server_faults_->Extend(world)) {
     // Other faults would break the connection that is filling, so they end on time.
     is_extended_ = true;
@@ -147,7 +147,7 @@ void PacedAdversary::FollowResponses(const AnyWorld& world) {
 // A server that has restored a wrong state does no harm while the leader answers from its memory.
 // After this, all responses come from what was stored.
 void PacedAdversary::RestartAll(CheckedRun& run) {
-  AnyWorld& world = run.any_world();
+  AnyWorld& world = run.world();
   for (const NodeId node : ReplicaSet::First(shape().replicas)) {
     CrashPoint crash{.node = node, .down = Microseconds(100), .within_fault_model = true};
     if (run.ended() || !MayInject(shape(), FaultKind::kRestart, node) || !world.IsUp(node) ||

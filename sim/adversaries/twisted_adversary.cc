@@ -225,7 +225,7 @@ void TwistedAdversary::OnHeal(const Healing& healing, FaultState& faults) {
 // Watches each step for a sync that begins.
 void TwistedAdversary::Direct(CheckedRun& run) {
   run.Wait(AnyWorld::kForever);
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (run.ended() || world.healed() || window_ < stalled_until_) return;
   const NodeId node = world.latest_node();
   if (node.is_client() || !world.disk(node).syncing ||

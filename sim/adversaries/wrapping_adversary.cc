@@ -58,7 +58,7 @@ const std::array<std::uint64_t, kFaultKindCount>& WrappingAdversary::counts() co
 void WrappingAdversary::EndScript(std::uint64_t key, std::uint32_t chance, CheckedRun& run) {
   const internal::NamedDraws draw(repair_key_ = SubKey(key, "repair"));
   if (!draw.Flip("faults", chance)) return run.EndFaults();
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   repair_ends_ = world.now() + world.nodes().Timeout() * draw.Logarithmic("timeouts", 2, 15);
   FaultState none;
   none.Reset(world.slots());
@@ -67,7 +67,7 @@ void WrappingAdversary::EndScript(std::uint64_t key, std::uint32_t chance, Check
 
 bool WrappingAdversary::DirectsRepair(CheckedRun& run) {
   if (!repair_ends_.has_value()) return false;
-  run.any_world().now() < *repair_ends_ ? run.Wait(*repair_ends_) : run.EndFaults();
+  run.world().now() < *repair_ends_ ? run.Wait(*repair_ends_) : run.EndFaults();
   return true;
 }
 

@@ -3,8 +3,12 @@
 #ifndef STAMPEDE_SIM_ENGINE_ANY_CHECKS_H_
 #define STAMPEDE_SIM_ENGINE_ANY_CHECKS_H_
 
+#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "stampede/core/contract/judged.h"
 #include "stampede/core/contract/progress.h"
@@ -13,6 +17,10 @@
 #include "stampede/sim/run_totals.h"
 
 namespace stampede {
+
+namespace internal {
+class ValueWriter;
+}  // namespace internal
 
 class AnyChecks {
  public:
@@ -63,6 +71,23 @@ class AnyChecks {
   virtual StatedGuarantees guarantees() const { return {}; }  // as the protocol states them
   virtual internal::GuaranteeWatch GuaranteesOfRun() const { return {}; }  // as they are now
   virtual void AddGuaranteeUse(internal::GuaranteeUse&) const {}
+
+  // Null if the checks cannot be copied through this interface.
+  virtual std::unique_ptr<AnyChecks> Fork() const { return nullptr; }
+  // The ghost state for people to read, as pairs of a topic and a short text.
+  virtual std::vector<std::pair<std::string, std::string>> Describe() const { return {}; }
+
+  // The clients' history.
+  struct Event {
+    enum class Kind : std::uint8_t { kInvocation, kAnswer, kAbandoned };  // as in ClientHistory
+    Kind kind{};
+    NodeId client;
+    OperationNumber operation;
+  };
+  // The number of its events; nothing if its start was discarded.
+  virtual std::optional<std::size_t> CountEvents() const { return std::nullopt; }
+  virtual Event EventAt(std::size_t /*place*/) const { return {}; }
+  virtual void WriteAnswer(std::size_t /*place*/, internal::ValueWriter&) const {}
 
   // For hunts. See ClientHistory::SetBrief().
   virtual void SetBriefHistory(bool brief) = 0;

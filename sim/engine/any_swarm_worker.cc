@@ -7,22 +7,20 @@
 
 namespace stampede {
 
-AnySwarmWorker::AnySwarmWorker(AnyHuntSettings settings)
-    : settings_(std::move(settings)), options_(settings_.base->Clone()) {}
+AnySwarmWorker::AnySwarmWorker(AnyHuntSettings settings, std::unique_ptr<CheckedRun> run)
+    : settings_(std::move(settings)),
+      options_(settings_.base->Clone()),
+      run_(std::move(run)),
+      totals_(TotalsOfNoRun(options_->facts(), run_->checks())) {}
 
 AnySwarmWorker::~AnySwarmWorker() = default;
 
-void AnySwarmWorker::Attach(CheckedRun& run) {
-  run_ = &run;
-  totals_ = TotalsOfNoRun(options_->facts(), run_->any_checks());
-}
-
 // A brief history of the clients takes little memory, and hardly ever proves too short.
 RunOutcome AnySwarmWorker::Run(std::uint64_t seed) {
-  run_->any_checks().SetBriefHistory(true);
+  run_->checks().SetBriefHistory(true);
   RunOutcome outcome = Make(seed, true);
-  if (latest().any_checks().missed_history()) {
-    run_->any_checks().SetBriefHistory(false);
+  if (latest().checks().missed_history()) {
+    run_->checks().SetBriefHistory(false);
     outcome = Make(seed, false);
   }
   CountRun(latest(), outcome, totals_);
@@ -31,7 +29,7 @@ RunOutcome AnySwarmWorker::Run(std::uint64_t seed) {
 }
 
 std::uint64_t AnySwarmWorker::StateFingerprint() const {
-  return latest().any_world().nodes().StateFingerprint();
+  return latest().world().nodes().StateFingerprint();
 }
 
 RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
@@ -40,10 +38,10 @@ RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
   branch_.reset();
   shared_steps_ = 0;
   if (forks && trunk_ != nullptr && family_ == FamilyOf(strategy, seed)) {
-    branch_ = Fork(*trunk_);
+    branch_ = trunk_->Fork();
     branch_->GoOnAs(seed);
     static_cast<SeededAdversary&>(branch_->adversary().get()).BranchAs(seed);
-    shared_steps_ = branch_->any_world().steps();
+    shared_steps_ = branch_->world().steps();
     return branch_->Finish();
   }
   DrawOptions(seed, settings_, *options_);
@@ -59,12 +57,12 @@ RunOutcome AnySwarmWorker::Make(std::uint64_t seed, bool may_fork) {
 // No run counts the events of a trunk. Else the totals would depend on which job makes it.
 void AnySwarmWorker::KeepTrunk(std::uint64_t family) {
   const auto& adversary = static_cast<const SeededAdversary&>(run_->adversary().get());
-  while (!adversary.at_branch() && !run_->any_world().healed() && run_->Step()) {
+  while (!adversary.at_branch() && !run_->world().healed() && run_->Step()) {
   }
   if (!adversary.at_branch() || run_->ended()) return;
-  trunk_ = Fork(*run_);
+  trunk_ = run_->Fork();
   family_ = family;
-  if (trunk_ != nullptr) shared_steps_ = run_->any_world().steps();
+  if (trunk_ != nullptr) shared_steps_ = run_->world().steps();
 }
 
 }  // namespace stampede

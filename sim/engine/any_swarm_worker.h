@@ -14,12 +14,11 @@
 
 namespace stampede {
 
-// One CheckedRun is used for all runs. A derived class owns it.
+// One CheckedRun is used for all runs. If it cannot fork, each run of a family repeats its
+// beginning.
 class AnySwarmWorker : public RunWorker {
  public:
-  // A copy's `run_` would point into the original.
-  AnySwarmWorker(const AnySwarmWorker&) = delete;
-  AnySwarmWorker& operator=(const AnySwarmWorker&) = delete;
+  AnySwarmWorker(AnyHuntSettings settings, std::unique_ptr<CheckedRun> run);
   ~AnySwarmWorker() override;
 
   RunOutcome Run(std::uint64_t seed) override;
@@ -27,22 +26,16 @@ class AnySwarmWorker : public RunWorker {
   std::uint64_t StateFingerprint() const override;
 
  protected:
-  explicit AnySwarmWorker(AnyHuntSettings settings);
-  // The constructor of a derived class calls this.
-  void Attach(CheckedRun& run);
-  // The run that was made last: the attached one, or a fork.
+  // The run that was made last: the given one, or a fork.
   const CheckedRun& latest() const { return branch_ != nullptr ? *branch_ : *run_; }
 
  private:
-  // Null if the run cannot be copied. Each run of a family then repeats its beginning.
-  virtual std::unique_ptr<CheckedRun> Fork(const CheckedRun& run) const = 0;
-
   RunOutcome Make(std::uint64_t seed, bool may_fork);
   void KeepTrunk(std::uint64_t family);
 
   const AnyHuntSettings settings_;
   const std::unique_ptr<AnyOptions> options_;  // of the latest run
-  CheckedRun* run_ = nullptr;
+  const std::unique_ptr<CheckedRun> run_;
   std::unique_ptr<CheckedRun> trunk_;   // the latest family's run, at its branch
   std::uint64_t family_ = 0;            // of `trunk_`
   std::unique_ptr<CheckedRun> branch_;  // the latest run, if it is a fork of `trunk_`

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_split.h"
 #include "stampede/core/contract/step_rules.h"
 #include "stampede/core/keyed_random.h"
 
@@ -197,7 +196,7 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
 }
 
 void AnyWorkload::EndMissedRetries(Time now) {
-  if (!finished_) return;
+  if (!scripted()) return;
   for (Progress& client : clients_) {
     if (client.retry_at == Time() || now <= client.retry_at) continue;
     client.retry_at = Time();
@@ -228,14 +227,18 @@ void AnyWorkload::Finish(bool requests) {
 }
 
 int AnyWorkload::CountCommonWords(const std::string& one, const std::string& other) {
-  const auto words = [](const std::string& text) -> std::vector<absl::string_view> {
-    return absl::StrSplit(text, absl::ByAnyChar(" ,{}\""), absl::SkipEmpty());
+  const auto take_word = [](std::string_view& text) {
+    const auto is_separator = [](char c) {
+      return c == ' ' || c == ',' || c == '{' || c == '}' || c == '"';
+    };
+    const auto begin = std::ranges::find_if_not(text, is_separator);
+    const auto end = std::find_if(begin, text.end(), is_separator);
+    text = {end, text.end()};
+    return std::string_view(begin, end);
   };
-  const std::vector<absl::string_view> ones = words(one);
-  const std::vector<absl::string_view> others = words(other);
   int common = 0;
-  for (std::size_t i = 0; i < std::min(ones.size(), others.size()); ++i)
-    common += ones[i] == others[i] ? 1 : 0;
+  for (std::string_view ones = one, others = other, word; !(word = take_word(ones)).empty();)
+    common += word == take_word(others) ? 1 : 0;
   return common;
 }
 

@@ -9,7 +9,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/process/check.h"
 #include "stampede/core/process/fault_hits.h"
-#include "stampede/sim/engine/any_checks.h"
+#include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/engine/crash_rules.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -70,6 +70,10 @@ bool AnyWorld::HasNoEventLeft() const {
     }
   }
   return true;
+}
+
+bool AnyWorld::HasOnlyFloodControl() const {
+  return IsFloodControl(faults_, nodes().facts().vocabulary);
 }
 
 void AnyWorld::Start(const RunSettings& options, std::uint64_t seed, bool tracks_calm) {
@@ -293,7 +297,7 @@ void AnyWorld::EmitTimerWithValue(const Node& node, const Effect& effect) {
 
 // Emits the effects in order. During a sync they wait, except for sends marked `at_once` and for
 // timer effects, which promise nothing to other nodes.
-[[gnu::always_inline]] inline void AnyWorld::EmitEffects() {
+void AnyWorld::FinishStep() {
   Node& node = states_[latest_slot_];
   for (const Effect& effect : nodes().turn().effects()) {
     if (node.disk.syncing && internal::WaitsForSync(effect)) [[unlikely]] {
@@ -305,10 +309,6 @@ void AnyWorld::EmitTimerWithValue(const Node& node, const Effect& effect) {
     }
   }
   if (is_unusual_) FinishUnusualStep(node);
-}
-
-void AnyWorld::FinishStep() {
-  EmitEffects();
 }
 
 void AnyWorld::FinishUnusualStep(Node& node) {
@@ -588,16 +588,10 @@ bool AnyWorld::IsIdle(Time end, std::uint64_t& idle_windows) const {
   return false;
 }
 
-AnyWorld::Stop AnyWorld::Advance(Time end, AnyChecks* checks, std::uint64_t until) {
-  until = std::min(until, nodes().turn().position->fatal_step);
-  while (TakeEvent(end)) {
-    if (step_ >= until) return Stop::kUnchecked;
-    // NOLINTNEXTLINE(clang-analyzer-core.CallAndMessage): without checks, `until` is 0
-    if (!checks->CheckAfterStep(*this)) return Stop::kViolated;
-    if (checks->settled()) return Stop::kSettled;
-    EmitEffects();
-  }
-  return Stop::kNoStep;
+bool AnyWorld::NextStep(Time end) {
+  const bool has_stepped = TakeEvent(end);
+  if (healed_) parts_.workload->EndMissedRetries(now_);
+  return has_stepped;
 }
 
 std::optional<NodeId> AnyWorld::End() {

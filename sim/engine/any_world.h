@@ -36,8 +36,6 @@
 
 namespace stampede {
 
-class AnyChecks;
-
 class AnyWorld;
 
 namespace internal {
@@ -110,20 +108,9 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   // no event is left before that. If `end` is kForever, also returns false once nothing more can
   // happen without a command, or no node has taken a step for kMostIdleWindows windows.
   static constexpr Time kForever = Time(Scheduled::kMostTime);
-  bool NextStep(Time end) { return Advance(end, nullptr, 0) != Stop::kNoStep; }
+  bool NextStep(Time end);
   // Emits the effects of that step.
   void FinishStep();
-
-  // Takes steps, has `checks` check each, and finishes it. That is the loop of hunts, in one
-  // function. It stops between the halves of a step that violates or settles the checks, or before
-  // the checks of step number `until`.
-  enum class Stop : std::uint8_t { kNoStep, kUnchecked, kSettled, kViolated };
-  Stop Advance(Time end, AnyChecks* checks, std::uint64_t until);
-
-  // Advances time until no disk is syncing, ended() is true, or the nodes have taken 1,000 steps.
-  // Calls `in_step` between the halves of each. REQUIRES: timers are manual, and all messages are
-  // held.
-  void DrainDisks(absl::FunctionRef<void()> in_step, absl::FunctionRef<bool()> ended);
 
   // Executes a command other than InvokeOperation, and calls `in_step` if a node takes a step.
   // Returns false and changes nothing if the command is impossible: the message is not in flight,
@@ -168,6 +155,7 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   Time lost_at() const { return calm_.lost_at(); }
   std::optional<Time> EndOfLatestFault() const override;
   bool HasNoEventLeft() const override;
+  bool HasOnlyFloodControl() const override;
   // The hash of everything that has happened in the run so far.
   std::uint64_t fingerprint() const { return fingerprint_; }
   const RunSettings& settings() const { return *parts_.settings; }
@@ -232,8 +220,9 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   bool IsTimerSet(NodeId node, std::uint8_t timer) const {
     return !timers_.AllSet(slots_.SlotOf(node), timer).empty();
   }
+  // When one of the syncs in progress will complete, if one will.
+  std::optional<Time> EndOfSomeSync() const;
   // Whether the client waits for an answer.
-  void EndMissedRetries() { parts_.workload->EndMissedRetries(now()); }
   bool IsWaiting(std::uint16_t client) const { return workload().IsWaiting(client); }
   // Whether the client may have one more outstanding operation.
   bool HasRoom(std::uint16_t client) const { return workload().HasRoom(client); }
@@ -323,7 +312,7 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   template <bool kWaited>
   void Emit(Node& node, const Effect& effect);
   void EmitTimerWithValue(const Node& node, const Effect& effect);
-  inline void EmitEffects();
+
   void FinishUnusualStep(Node& node);
   void StartSync(Node& node, SyncToken token);
   void ScheduleEndOfSync(Node& node);

@@ -21,10 +21,10 @@ void AddCounts(std::span<const std::uint64_t> counts, std::vector<Tally>& totals
 
 void KeepPerformance(const CheckedRun& run, const SeededAdversary& adversary, Performance& kept) {
   const Performance* const of_load = adversary.performance();
-  if (of_load == nullptr && run.any_world().workload().operations() < kept.operations) return;
+  if (of_load == nullptr && run.world().workload().operations() < kept.operations) return;
   Performance measured = of_load == nullptr ? Performance::Of(run) : *of_load;
   if (!measured.Outranks(kept)) return;
-  measured.stable = Latencies::Of(run.any_checks().StableLatencies());
+  measured.stable = Latencies::Of(run.checks().StableLatencies());
   kept = measured;
 }
 
@@ -111,10 +111,10 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
   if (!outcome.violation) totals.fewest_events = std::min(totals.fewest_events, outcome.steps);
   totals.virtual_time = totals.virtual_time + (outcome.end - Time());
   totals.fingerprint += Mix(outcome.seed, outcome.fingerprint);
-  const auto& adversary = static_cast<const SeededAdversary&>(run.any_world().adversary().get());
+  const auto& adversary = static_cast<const SeededAdversary&>(run.world().adversary().get());
   auto counts = adversary.counts();
   counts[static_cast<std::size_t>(FaultKind::kTwin)] =
-      run.any_world().settings().byzantine.twins.size();
+      run.world().settings().byzantine.twins.size();
   counts[static_cast<std::size_t>(FaultKind::kLie)] = outcome.lies.size();
   std::uint64_t cuts = 0;
   for (std::size_t i = 0; i < kFaultKindCount; ++i) {
@@ -124,7 +124,7 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
   }
   totals.cuts.Add(cuts);
   totals.notes.Add(outcome.notes);
-  if (const AnyNodes& nodes = run.any_world().nodes();
+  if (const AnyNodes& nodes = run.world().nodes();
       nodes.facts().has_files || nodes.facts().has_object_store)
     totals.notes.Add(NotesOnSymptoms(nodes, counts));
   totals.halted += outcome.halted() ? 1 : 0;
@@ -133,11 +133,11 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
     ++totals.undecided;
     totals.undecided_seed = std::max(totals.undecided_seed, outcome.seed);
   }
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (!outcome.violation.has_value()) {
     AnswerCounts answers{world.workload().operations(), world.workload().answers(), 0,
                          world.sabotaged()};
-    run.any_checks().CountJudged(answers);
+    run.checks().CountJudged(answers);
     totals.answers.Add(answers);
     if (world.nodes().facts().has_harness) KeepPerformance(run, adversary, totals.performance);
   }
@@ -147,7 +147,7 @@ void CountRun(const CheckedRun& run, const RunOutcome& outcome, RunTotals& total
     check->runs_on += judged.is_on ? 1 : 0;
     ++check;
   };
-  run.any_checks().Count(add);
+  run.checks().Count(add);
   run.exam().Count(add);
   const Coverage& coverage = world.coverage();
   AddCounts(coverage.marks, totals.marks);

@@ -163,7 +163,7 @@ class FaultState {
   // in `other` replaces the clock rate. REQUIRES: both have the same slots.
   void Add(const FaultState& other);
   bool IsNone() const {
-    const auto healthy = [](const NodeFaults& node) { return node == NodeFaults(); };
+    const auto healthy = [](const NodeFaults& node) { return node.IsNone(); };
     return slow_links_.empty() && lossy_links_.empty() && stalls_.empty() &&
            std::all_of(nodes_.begin(), nodes_.end(), healthy) &&
            std::all_of(cut_.begin(), cut_.end(), [](std::uint64_t word) { return word == 0; });

@@ -19,9 +19,9 @@ bool AwaitsRestart(const AnyWorld& world) {
 void IdleCheck::Advance(CheckedRun& run) {
   // Storms are reported only after healing, and virtual time may hardly pass in one.
   constexpr std::uint64_t kMaxIdleSteps = 50'000;
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const bool begins = last_step_ == 0;
-  if (begins) guarantees_ = run.any_checks().GuaranteesOfRun();
+  if (begins) guarantees_ = run.checks().GuaranteesOfRun();
   // Under a declaration, the replicas get the liveness bound after healing.
   const bool is_declared = guarantees_.Declares(kIdle);
   const std::int64_t quarter = world.settings().liveness_bound.microseconds() / 4;
@@ -41,7 +41,7 @@ void IdleCheck::Advance(CheckedRun& run) {
   const bool is_busy = awaits_restart || world.SomeWaitingClient().has_value();
   has_compared_ = !is_busy;
   if (has_compared_) guarantees_.NoteChecked(kIdle);
-  if (run.any_checks().HaveConvergedWhileIdle(world, is_busy)) {
+  if (run.checks().HaveConvergedWhileIdle(world, is_busy)) {
     run.Do(HealAll{});
   } else if (world.now() > deadline_ || !run.AdvanceBefore(AnyWorld::kForever)) {
     Heal(run, /*has_waited=*/true);

@@ -14,11 +14,13 @@
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/output_file.h"
 #include "stampede/hunt/findings/finding_report.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/process/debuggers.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/report/internal/timeline.h"
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace_check.h"
+#include "stampede/scenarios/run_values.h"
 
 namespace stampede {
 namespace {
@@ -151,7 +153,7 @@ class ShownStates {
       : names_(std::move(names)), at_(at) {}
 
   // Called after each step.
-  void Note(const StepView& step, const RunControl& run) {
+  void Note(const StepView& step, const CheckedRun& run) {
     step_ = step.step;
     while (nodes_.size() < names_.size() && !missing_.has_value()) {
       const std::string& name = names_[nodes_.size()];
@@ -163,9 +165,9 @@ class ShownStates {
       const bool begins = !states_.contains(node);
       std::string& state = states_[node];
       if (!begins && node != step.node) continue;
-      const std::string before = std::exchange(state, run.StateOf(node));
+      const std::string before = std::exchange(state, StateOf(run, node));
       if (node != step.node || (at_.has_value() && step.step != *at_)) continue;
-      steps_ += step.Show() + "\n";
+      steps_ += StepText(step).Show() + "\n";
       if (begins) continue;
       for (const std::string& change : StateChanges(before, state)) {
         steps_ += std::string(27, ' ') + change + "\n";
@@ -232,7 +234,7 @@ class ReplayOutput {
       };
     }
     if (options.shown.empty() && !options.stop_before.has_value() && options.disks.empty()) return;
-    outputs_.on_step = [this](const StepView& step, const RunControl& run) {
+    outputs_.on_step = [this](const StepView& step, const CheckedRun& run) {
       states_.Note(step, run);
       if (!options_.disks.empty() && step.step == options_.at)
         disks_ = options_.context.write_disks(options_.disks);

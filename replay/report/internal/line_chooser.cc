@@ -82,7 +82,7 @@ void LineChooser::OnStep(const StepView& step) {
   if (step.marks.empty() &&
       std::ranges::count(step.effects, EffectKind::kWrite, &EffectView::kind) == 0)
     return;
-  for (const std::string& line : step.text->log()) {
+  for (const std::string& line : step.log) {
     const LineKind kind = KindOfLine(line);
     std::string text = Untagged(line);
     if (kind == LineKind::kDiskWrite)

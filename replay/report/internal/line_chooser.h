@@ -11,7 +11,7 @@
 
 #include "stampede/core/contract/violation.h"
 #include "stampede/sim/line_kind.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/step_view.h"
 
 namespace stampede::report {
 

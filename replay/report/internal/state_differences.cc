@@ -9,6 +9,7 @@
 #include "stampede/core/text/message_text.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/json_spans.h"
+#include "stampede/scenarios/run_values.h"
 
 namespace stampede::report {
 namespace {
@@ -18,9 +19,9 @@ bool IsOfData(const Change& change) {
   return change.path == "data" || change.path.starts_with("data.");
 }
 
-std::vector<Change> DifferencesOf(NodeId a, NodeId b, const RunControl& run, bool hides_state) {
-  std::vector<Change> all = ChangesBetween(ShownState(a, run.StateOf(a), hides_state),
-                                           ShownState(b, run.StateOf(b), hides_state));
+std::vector<Change> DifferencesOf(NodeId a, NodeId b, const CheckedRun& run, bool hides_state) {
+  std::vector<Change> all = ChangesBetween(ShownState(a, StateOf(run, a), hides_state),
+                                           ShownState(b, StateOf(run, b), hides_state));
   constexpr std::size_t kShort = 30;
   std::ranges::stable_sort(all, {}, [](const Change& change) {
     return std::pair(!IsOfData(change), change.before.size() + change.after.size() > kShort);
@@ -30,7 +31,7 @@ std::vector<Change> DifferencesOf(NodeId a, NodeId b, const RunControl& run, boo
 
 // Replicas of one group differ in many fields, such as their roles. The best pair differs in its
 // data, or else in what it has committed.
-std::vector<NodeId> PairThatDisagrees(const RunControl& run, bool hides_state) {
+std::vector<NodeId> PairThatDisagrees(const CheckedRun& run, bool hides_state) {
   std::vector<NodeId> best;
   int best_rank = 0;
   const ClusterLayout layout = run.layout();
@@ -86,7 +87,7 @@ bool IsEndOfExecution(const Change& change) {
 }
 
 std::vector<std::string> ShowDifferences(const Violation& violation, std::vector<NodeId> named,
-                                         const RunControl& run, bool hides_state) {
+                                         const CheckedRun& run, bool hides_state) {
   constexpr std::size_t kMaxFields = 5;
   constexpr std::size_t kMaxValue = 40;
   std::erase_if(named, [](NodeId node) { return node.is_client(); });

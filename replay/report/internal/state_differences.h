@@ -7,7 +7,7 @@
 
 #include "stampede/core/contract/violation.h"
 #include "stampede/replay/report/internal/change_text.h"
-#include "stampede/sim/run_control.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::report {
 
@@ -21,7 +21,7 @@ bool IsEndOfExecution(const Change& change);
 // {"r0 and r1 differ in: data.x 1 | 2", "committed 4 | 3"}, for the two replicas among `named`. A
 // violation of convergence names all, so the first two that disagree are taken. May be empty.
 std::vector<std::string> ShowDifferences(const Violation& violation, std::vector<NodeId> named,
-                                         const RunControl& run, bool hides_state);
+                                         const CheckedRun& run, bool hides_state);
 
 }  // namespace stampede::report
 

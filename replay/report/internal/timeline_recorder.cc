@@ -26,13 +26,9 @@ namespace {
 
 constexpr char kJumpType[] = "clock jump";
 
-const stampede::internal::StepText& TextOf(const StepView& view) {
-  return dynamic_cast<const stampede::internal::StepText&>(*view.text);
-}
-
 // A bare value, as of a register's write or read, would not look like an operation.
 std::string OperationOf(const StepView& view) {
-  const std::string text = TextOf(view).Input(view);
+  const std::string text = StepText(view).Input();
   const bool is_bare = text == "none" || text.find_first_not_of("-0123456789") == text.npos;
   return is_bare ? "operation " + text : std::string(stampede::internal::WithoutQuotes(text));
 }
@@ -79,7 +75,7 @@ void AddEdit(std::string_view write, std::map<std::string, std::string>& values,
 // Of a whole record, the fields in which it differs from the one on the disk.
 std::vector<Change> WritesOf(const StepView& view, const std::string& disk,
                              std::map<std::string, std::string>& values) {
-  const std::string line = view.TraceLine();
+  const std::string line = StepText(view).TraceLine();
   const auto keys_of = [](std::string_view json) {
     std::vector<std::string_view> keys;
     for (const JsonSpan& part : json.starts_with('{') ? PartsOfJson(json) : std::vector<JsonSpan>())
@@ -255,20 +251,21 @@ void TimelineRecorder::SetInput(const StepView& view, RunEvent& event) {
     event.text = nodes_[view.node].operations.back();
     return;
   }
-  event.fields = PlainJson(TextOf(view).Input(view));
+  event.fields = PlainJson(StepText(view).Input());
   if (view.input != InputKind::kReceive) return;
   event.from = MessageName::Unpack(view.cause.packed_name).from.ToString();
   if (event.fields.find(CallId::kTypeName) != std::string::npos)
-    ReadCall(MessageOf(view.TraceLine()), event);
+    ReadCall(MessageOf(StepText(view).TraceLine()), event);
 }
 
 void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   Node& node = nodes_[view.node];
-  const std::string json =
-      has_calls_ && HasEffect(view, EffectKind::kSend) ? view.TraceLine() : R"({"effects":[]})";
+  const std::string json = has_calls_ && HasEffect(view, EffectKind::kSend)
+                               ? StepText(view).TraceLine()
+                               : R"({"effects":[]})";
   const std::vector<JsonSpan> effects = PartsOfJson(PartOfJson(PartsOfJson(json), "effects"));
-  const bool has_files = view.text->has_files();
-  const bool logs_disk = has_files && !view.text->log().empty();  // with paths and offsets
+  const bool has_files = StepText(view).has_files();
+  const bool logs_disk = has_files && !view.log.empty();  // with paths and offsets
   bool syncs = false;
   for (std::size_t i = 0; i < view.effects.size(); ++i) {
     const EffectView& effect = view.effects[i];
@@ -287,7 +284,7 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
     event.results.push_back(
         absl::StrCat(number > 0 && number <= node.operations.size() ? node.operations[number - 1]
                                                                     : "an operation",
-                     effect.kind == EffectKind::kReturn ? " returns " + TextOf(view).Answer(i)
+                     effect.kind == EffectKind::kReturn ? " returns " + StepText(view).Answer(i)
                                                         : " is abandoned"));
   }
   if (HasEffect(view, EffectKind::kWrite)) node.latest_write = view.step;
@@ -296,12 +293,12 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   for (const std::uint8_t mark : view.marks) {
     if (!stampede::internal::IsMarkOfCheck(marks_[mark])) event.marks.push_back(marks_[mark]);
   }
-  for (const std::string& line : view.text->log()) event.log.push_back(Untagged(line));
+  for (const std::string& line : view.log) event.log.push_back(Untagged(line));
 }
 
 void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
   Node& node = nodes_[view.node];
-  const std::string state = ShownState(view.node, view.text->State(), all_.hides_state);
+  const std::string state = ShownState(view.node, StepText(view).State(), all_.hides_state);
   if (state != node.state) {
     if (!node.state.empty()) event.changes = ChangesBetween(node.state, state);
     node.fields = std::make_shared<std::vector<Change>>(ShortFieldsOf(state));

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/event_queue.h"
 
 namespace stampede {
@@ -40,7 +41,7 @@ struct Outage {
 
 class OutageObserver final : public RunObserver {
  public:
-  const AnyRun* run = nullptr;
+  const CheckedRun* run = nullptr;
 
   void OnStep(const StepView&) override {}
   void OnSent(const MessageName& name, const MessageFault& fault, Time) override {

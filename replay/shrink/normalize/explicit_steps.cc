@@ -6,9 +6,10 @@
 #include <optional>
 #include <utility>
 
-#include "stampede/replay/driver/protocol_run.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/shrink/reduce/scenario_faults.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -22,8 +23,8 @@ class ExamWatcher final : public WholeRunObserver {
   }
   void OnStep(const StepView& step) override {
     if (!has_begun_ || step.input != InputKind::kInvoke) return;
-    operations.push_back(
-        {"", "", scenario::AtTime{step.at}, scenario::Invoke{step.node, step.text->Operation()}});
+    operations.push_back({"", "", scenario::AtTime{step.at},
+                          scenario::Invoke{step.node, StepText(step).Operation()}});
   }
 
   std::vector<scenario::Step> operations;
@@ -139,10 +140,9 @@ scenario::Scenario WithLiesAsChanges(const ProtocolDriver& protocol, scenario::S
   if (!spec.ok()) return scenario;
   const auto run = BeginScenario(protocol, *spec, std::make_shared<scenario::Scenario>(scenario),
                                  /*tolerant=*/false, nullptr);
-  if (auto* own = run.ok() ? dynamic_cast<ProtocolRun*>(run->get()) : nullptr) {
-    own->Finish();
-    scenario.byzantine.lies = own->world().nodes().liar().AsChanges();
-  }
+  if (!run.ok()) return scenario;
+  (*run)->Finish();
+  scenario.byzantine.lies = (*run)->world().nodes().liar().AsChanges();
   return scenario;
 }
 

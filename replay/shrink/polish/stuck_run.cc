@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -26,7 +27,7 @@ Duration TimeToShowLoop(const ProtocolDriver& protocol, const scenario::Scenario
   std::optional<Time> healed_at;
   std::uint64_t steps = 0;
   RunOutputs outputs;
-  outputs.on_step = [&](const StepView& step, const RunControl& run) {
+  outputs.on_step = [&](const StepView& step, const CheckedRun& run) {
     if (!run.healed()) return;
     if (steps++ == 0) healed_at = step.at;
     Repeated& own = by_input[{step.node, TypeOfInput(step.cause.packed_name, vocabulary)}];

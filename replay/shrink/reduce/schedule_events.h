@@ -11,8 +11,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "stampede/replay/driver/step_text.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/names.h"
-#include "stampede/sim/run_control.h"
 
 namespace stampede::internal {
 
@@ -163,12 +164,12 @@ class EventObserver final : public RunObserver {
     switch (step.input) {
       case InputKind::kInvoke:
         event.kind = ScheduleEvent::Kind::kInvoke;
-        event.operation = step.text->Operation();
+        event.operation = StepText(step).Operation();
         break;
       case InputKind::kExpire:
         event.kind = ScheduleEvent::Kind::kFire;
         event.timer = step.timer;
-        event.timer_value = step.text->TimerValue();
+        event.timer_value = StepText(step).TimerValue();
         break;
       case InputKind::kReceive: {
         MessageName name = MessageName::Unpack(step.cause.packed_name);

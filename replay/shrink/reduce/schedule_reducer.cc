@@ -36,8 +36,8 @@
 #include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/replay/shrink/reduce/subsets.h"
 #include "stampede/sim/adversaries/adversary.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/names.h"
-#include "stampede/sim/run_control.h"
 
 namespace stampede {
 namespace {
@@ -342,7 +342,7 @@ class ScheduleReducer {
     }
   }
 
-  void LeapBefore(std::size_t event, AnyRun& run) {
+  void LeapBefore(std::size_t event, CheckedRun& run) {
     const NodeId node = events_[event].taker();
     if (!run.slots().Exists(node)) return;  // the schedule is being tried with fewer replicas
     Duration& ahead = ahead_[node.code()];
@@ -399,7 +399,7 @@ class ScheduleReducer {
     steps_in_current_.clear();
     const auto begun = protocol_.Begin(spec, {0, std::move(holding), nullptr, &sends}, "");
     if (!begun.ok()) return std::nullopt;
-    AnyRun& run = **begun;
+    CheckedRun& run = **begun;
     for (const UpgradeNode& upgrade : upgraded_before_boot_) run.Do(upgrade);
     while (!run.ended() && run.AdvanceBefore(Time(1))) {
     }
@@ -428,7 +428,7 @@ class ScheduleReducer {
   }
 
   // Executes one event. Returns false if the event is not possible.
-  bool DoEvent(std::size_t index, AnyRun& run, SendObserver& sends, Done& done) {
+  bool DoEvent(std::size_t index, CheckedRun& run, SendObserver& sends, Done& done) {
     const ScheduleEvent& event = events_[index];
     switch (event.kind) {
       case ScheduleEvent::Kind::kDrop:
@@ -453,7 +453,7 @@ class ScheduleReducer {
           run.Do(UpgradeNode{event.node, event.version});
         return run.Do(RestartNode{event.node});
       case ScheduleEvent::Kind::kInvoke:
-        if (!run.HasRoom(event.node.index()) || !run.IsUp(event.node)) return false;
+        if (!run.world().HasRoom(event.node.index()) || !run.IsUp(event.node)) return false;
         run.Do(InvokeOperation{event.node, event.operation});
         run.AdvanceBefore(run.now() + Microseconds(1));
         return true;
@@ -463,7 +463,7 @@ class ScheduleReducer {
 
   std::optional<MessageName> MessageOf(const ScheduleEvent& event,
                                        const std::vector<SendObserver::Send>& sends,
-                                       const AnyRun& run) const {
+                                       const CheckedRun& run) const {
     const auto send =
         std::find_if(sends.begin(), sends.end(), [&](const SendObserver::Send& candidate) {
           return candidate.sent == event.sent && candidate.name.from == event.node;
@@ -475,7 +475,7 @@ class ScheduleReducer {
     }
     std::optional<MessageName> other;
     if (stand_in_ == StandIn::kNone || event.copy != 0) return other;
-    run.ForEachInFlight([&](const MessageName& name, bool, std::uint64_t) {
+    run.world().network().ForEachInFlight([&](const MessageName& name, bool, std::uint64_t) {
       if (name.type != event.sent.type || name.from != event.node || name.to != event.sent.to) {
         return;
       }
@@ -487,13 +487,13 @@ class ScheduleReducer {
   }
 
   // Completes the event's syncs. Before a crash, completes only as many as in the recorded run.
-  void DrainDisks(bool crashes, std::size_t event, AnyRun& run, const SendObserver& steps) {
+  void DrainDisks(bool crashes, std::size_t event, CheckedRun& run, const SendObserver& steps) {
     crash_in_ = {};
     if (!crashes) return run.DrainDisks();
     const Duration enough = spec_.settings.disk_latency + Microseconds(1);
     for (std::size_t i = 0; i < events_[event].synced() && !run.ended(); ++i) {
       if (!run.AdvanceBefore(run.now() + enough)) return;
-      crash_in_ = {run.cause().packed_name, steps.effects()};
+      crash_in_ = {run.world().cause().packed_name, steps.effects()};
     }
   }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 
@@ -19,7 +20,7 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
     const bool has_sockets = std::ranges::count(words.messages, "Data") > 0;
     std::string all;
     RunOutputs outputs;
-    outputs.on_step = [&](const StepView& step, const RunControl&) {
+    outputs.on_step = [&](const StepView& step, const CheckedRun&) {
       const auto data = std::ranges::find_if(step.effects, [&](const EffectView& effect) {
         return effect.kind == EffectKind::kSend && words.messages[effect.type] == "Data";
       });
@@ -34,7 +35,7 @@ std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::S
                       step.node.code(), " ",
                       data == step.effects.end() ? 0 : data - step.effects.begin() + 1, " ",
                       sends ? int{send->to.code()} : -1, sends || writes ? " 1 " : " 0 ");
-      const std::string shown = step.Show();
+      const std::string shown = StepText(step).Show();
       for (const char c : shown.substr(0, shown.find('\n'))) {
         if (c != ' ' && (!absl::ascii_isdigit(static_cast<unsigned char>(c)) || all.back() == 'r'))
           all += c;

@@ -11,6 +11,7 @@
 #include "stampede/replay/readable.h"
 #include "stampede/replay/run_recorder.h"
 #include "stampede/replay/shrink/search/walk_search.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {

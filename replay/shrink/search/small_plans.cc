@@ -9,6 +9,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede::internal {
 namespace {
@@ -26,7 +27,7 @@ class LinkWatcher final : public WholeRunObserver {
   explicit LinkWatcher(Duration timeout) : timeout_(timeout) {}
 
   void OnBegin(const ProtocolDriver&, const RunSpec&) override {}
-  void OnRun(const AnyRun& run) override { run_ = &run; }
+  void OnRun(const CheckedRun& run) override { run_ = &run; }
   void OnEnd(const RunOutcome&) override {}
   void OnStep(const StepView& step) override {
     if (!ready.has_value() && step.step >= run_->slots().replicas &&
@@ -66,7 +67,7 @@ class LinkWatcher final : public WholeRunObserver {
 
  private:
   const Duration timeout_;
-  const AnyRun* run_ = nullptr;
+  const CheckedRun* run_ = nullptr;
   std::map<std::pair<NodeId, NodeId>, std::vector<Outage>> by_link_;
 };
 

@@ -10,6 +10,7 @@
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/scenario_recorder.h"
 #include "stampede/sim/adversaries/strategy.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 namespace {

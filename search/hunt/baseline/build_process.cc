@@ -22,6 +22,7 @@
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/migrate.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/type_numbers.h"
 
 namespace stampede::internal {
@@ -148,7 +149,7 @@ class BuildServer {
     RunOutputs outputs;
     outputs.until_step = request.until_step;
     if (request.wants_fingerprints || request.lines_from != 0) {
-      outputs.on_step = [&](const StepView& step, const RunControl&) {
+      outputs.on_step = [&](const StepView& step, const CheckedRun&) {
         if (request.wants_fingerprints) answer.fingerprints.push_back(step.fingerprint);
         if (request.lines_from != 0 && step.step >= request.lines_from)
           answer.lines.push_back(LineToCompare(step));

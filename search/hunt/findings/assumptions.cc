@@ -13,6 +13,7 @@
 #include "stampede/core/text/node_language.h"
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/shrink/reduce/scenario_faults.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/names.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -196,7 +197,7 @@ class Experiments {
     };
     if (std::ranges::none_of(failing_.steps, lasts)) return false;
     bool has_leader = false;
-    Watch([&](const StepView&, const RunControl& run) {
+    Watch([&](const StepView&, const CheckedRun& run) {
       has_leader = std::ranges::any_of(run.summaries(), &ReplicaSummary::leading);
     });
     return has_leader;
@@ -206,7 +207,7 @@ class Experiments {
     bool is_duplicated = false;
     bool is_reordered = false;
     std::map<std::pair<NodeId, NodeId>, std::uint64_t> newest;  // by link: when it was sent
-    Watch([&](const StepView& step, const RunControl&) {
+    Watch([&](const StepView& step, const CheckedRun&) {
       if (!IsNameOfMessage(step.cause.packed_name)) return;
       const MessageName name = MessageName::Unpack(step.cause.packed_name);
       std::uint64_t& sent = newest[{name.from, name.to}];

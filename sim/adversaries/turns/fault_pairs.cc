@@ -63,7 +63,7 @@ void FaultPairs::PlanFirst(Time after) {
 }
 
 void FaultPairs::Direct(CheckedRun& run, Counter count) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (!first_.has_value() || world.now() < first_->changes_at) return;
   const bool begins = !first_->has_begun;
   // It would keep the node from the reply at which it is to crash.

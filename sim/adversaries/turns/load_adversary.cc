@@ -79,8 +79,8 @@ void LoadAdversary::Direct(CheckedRun& run) {
   // Nodes that retry without a pause would keep the run going for hours. Only a healed run can
   // tell whether they ever stop.
   const bool is_flooded =
-      messages_ > 30'000 + run.any_world().workload().operations() * 50 * shape().replicas;
-  if (run.any_world().now() < heals && !is_flooded) return run.Wait(heals);
+      messages_ > 30'000 + run.world().workload().operations() * 50 * shape().replicas;
+  if (run.world().now() < heals && !is_flooded) return run.Wait(heals);
   until_healing_ = Performance::Of(run);
   if (is_flooded) until_healing_->has_load = Performance::kLoadEndedEarly;
   run.EndFaults();

@@ -35,7 +35,7 @@ void OutageAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults)
 
 void OutageAdversary::Direct(CheckedRun& run) {
   if (DirectsRepair(run)) return;
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const Duration timeout = world.nodes().Timeout();
   if (!begins_.has_value()) begins_ = world.now() + timeout * Between(Draw(key_, 2), 1, 8);
   if (!ends_.has_value()) return world.now() < *begins_ ? run.Wait(AnyWorld::kForever) : Begin(run);
@@ -51,7 +51,7 @@ void OutageAdversary::Direct(CheckedRun& run) {
 }
 
 void OutageAdversary::Begin(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const internal::NamedDraws draw(key_);
   const Duration span =
       std::min(world.nodes().Timeout() * draw.Logarithmic("span", kShortestOutage, kLongestOutage),
@@ -64,7 +64,7 @@ void OutageAdversary::Begin(CheckedRun& run) {
   const bool may_crash = Allows(FaultKind::kRestart) && world.nodes().MayRestart(away_) &&
                          world.IsUp(away_) && world.IsWithinFaultModel(crash);
   if (may_crash && (!Allows(FaultKind::kPartition) || draw.Flip("down", kMillion / 3))) {
-    run.any_world().ChooseLossOfFiles(crash);
+    run.world().ChooseLossOfFiles(crash);
     Count(FaultKind::kRestart);
     run.Do(CrashNode{away_, crash.loss, span});
   } else if (Allows(FaultKind::kPartition) && shape().replicas > 1) {
@@ -97,7 +97,7 @@ void MarathonAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
 
 void MarathonAdversary::Direct(CheckedRun& run) {
   constexpr std::uint64_t kOperations = 4'096;
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (!ends_.has_value()) ends_ = world.now() + world.nodes().Timeout() * kLongestOutage;
   const bool is_over =
       shape().clients == 0 || world.workload().operations() >= kOperations || world.now() >= *ends_;

@@ -48,7 +48,7 @@ void LossAdversary::OnWindow(const WindowStart& /*start*/, FaultState& faults) {
 
 void LossAdversary::Direct(CheckedRun& run) {
   if (DirectsRepair(run)) return;
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const Duration patience = world.nodes().Timeout() * kTimeoutsOfAStage;
   if (stage_ == Stage::kNew) {
     stage_ = Stage::kWarm;
@@ -85,7 +85,7 @@ void LossAdversary::CutOff(CheckedRun& run) {
       cut_.Add(peer);
   }
   if (cut_.empty() && !slows_disks_) return;
-  FaultState faults = run.any_world().faults();
+  FaultState faults = run.world().faults();
   OnWindow({}, faults);
   if (!cut_.empty()) Count(FaultKind::kPartition);
   if (slows_disks_) Count(FaultKind::kSlowDisk);
@@ -114,14 +114,14 @@ void LossAdversary::Lose(CheckedRun& run) {
 
 // Returns false if the user or the protocol rules the crash out.
 bool LossAdversary::Crash(CheckedRun& run, NodeId node, Duration down) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const bool is_for_good = down == Duration();
   const FaultKind kind = is_for_good ? FaultKind::kCrash : FaultKind::kRestart;
   CrashPoint crash{.node = node, .down = down, .within_fault_model = true};
   if (!Allows(kind) || !world.IsUp(node) || !world.IsWithinFaultModel(crash) ||
       !(is_for_good ? shape().budget.crashes > lost_ : world.nodes().MayRestart(node)))
     return false;
-  run.any_world().ChooseLossOfFiles(crash);
+  run.world().ChooseLossOfFiles(crash);
   Count(kind);
   lost_ += is_for_good ? 1 : 0;
   return run.Do(CrashNode{node, crash.loss, down});

@@ -24,7 +24,7 @@ void Operator::Start(std::uint64_t seed, const SwarmShape& shape, Time now, Dura
 
 std::optional<Operator::Choice> Operator::Choose(const CheckedRun& run, bool of_drivers,
                                                  std::uint64_t draw) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const Vocabulary& words = world.nodes().facts().vocabulary;
   std::vector<Choice> all;
   for (std::size_t place = 0; place < words.timers.size(); ++place) {
@@ -41,7 +41,7 @@ std::optional<Operator::Choice> Operator::Choose(const CheckedRun& run, bool of_
 void Operator::Direct(CheckedRun& run, absl::FunctionRef<void(FaultKind)> count) {
   // Each start of an interpreter takes as long as hundreds of steps.
   constexpr std::uint64_t kMostTurns = 32;
-  const Time now = run.any_world().now();
+  const Time now = run.world().now();
   const auto is_due = [&](std::optional<Time> at) {
     return at.has_value() && *at <= now && !run.ended();
   };
@@ -62,7 +62,7 @@ void Operator::Direct(CheckedRun& run, absl::FunctionRef<void(FaultKind)> count)
 // moments at which it must not crash. Faults that are drawn by themselves seldom meet either.
 void Operator::Act(CheckedRun& run, absl::FunctionRef<void(FaultKind)> count) {
   constexpr std::uint64_t kMostTurns = 12;
-  const Time now = run.any_world().now();
+  const Time now = run.world().now();
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(actions_);
   if (!chosen_.has_value()) {
     cut_off_.reset();
@@ -91,7 +91,7 @@ void Operator::Act(CheckedRun& run, absl::FunctionRef<void(FaultKind)> count) {
 }
 
 void Operator::Crash(CheckedRun& run, absl::FunctionRef<void(FaultKind)> count) {
-  AnyWorld& world = run.any_world();
+  AnyWorld& world = run.world();
   const NodeId node = std::exchange(crash_, std::nullopt)->second;
   const Duration down(internal::NamedDraws(key_).At(actions_).Logarithmic(
       "down", 100, 2 * timeout_.microseconds()));

@@ -148,7 +148,7 @@ bool ServerFaults::Extend(const AnyWorld& world) {
 }
 
 void ServerFaults::Direct(CheckedRun& run, Counter count) {
-  AnyWorld& world = run.any_world();
+  AnyWorld& world = run.world();
   if (filling_.has_value()) FollowFilling(world);
   if (!victim_.has_value()) return;
   const std::int64_t timeout = shape_.timeout.microseconds();

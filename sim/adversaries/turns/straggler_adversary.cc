@@ -108,7 +108,7 @@ void StragglerAdversary::BeginStage(Stage stage, const AnyWorld& world) {
 }
 
 void StragglerAdversary::Direct(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (stage_ == Stage::kNew) BeginStage(Stage::kWarm, world);
   const bool is_done =
       stage_ == Stage::kChoosing

@@ -8,7 +8,7 @@
 namespace stampede {
 
 void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   // A worker reuses this object, and a replay does not. Any field that the last walk left behind
   // would make the two differ.
   const auto counts = counts_;
@@ -47,7 +47,7 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
 }
 
 void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (world.steps() != seen_steps_) NoticeStep(shape, run);
   if (world.now() < until_ && run.AdvanceBefore(until_)) return;
   // Each choice has a moment of its own, so a scenario names it by its time.
@@ -75,7 +75,7 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
 }
 
 void Walk::NoticeStep(const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   seen_steps_ = world.steps();
   idle_ = 0;
   // A probe takes no steps from the walk's other phases.
@@ -168,7 +168,7 @@ void Walk::AddStalls(FaultState& faults) const {
 
 void Walk::ChangeStalls(ReplicaSet stalled, CheckedRun& run) {
   stalled_ = stalled;
-  ResetChange(run.any_world());
+  ResetChange(run.world());
   run.Do(change_);
 }
 
@@ -235,8 +235,8 @@ MessageFault Walk::OnSend(const MessageName& message) {
 }
 
 bool Walk::Deliver(CheckedRun& run) {
-  const AnyNetwork& network = run.any_world().network();
-  if (style_.scatter > 0) Scatter(run.any_world());
+  const AnyNetwork& network = run.world().network();
+  if (style_.scatter > 0) Scatter(run.world());
   while (!ready_.empty()) {
     const auto next =
         style_.order == WalkStyle::Order::kAny
@@ -250,7 +250,7 @@ bool Walk::Deliver(CheckedRun& run) {
     heard_ = message.from;
     if (!run.Do(DeliverMessage{message})) continue;
     if (message.to.is_client()) answered_by_[message.to.index()] = message.from;
-    if (Flip(style_.overtaken)) ReviveOne(run.any_world(), &message);
+    if (Flip(style_.overtaken)) ReviveOne(run.world(), &message);
     if (end_ == End::kDelivery) --left_;
     return true;
   }

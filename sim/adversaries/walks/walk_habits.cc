@@ -61,7 +61,7 @@ void Walk::GiveOldAnswers(const AnyWorld& world) {
 // Some replicas restart whenever they have answered another and their disks are at rest. The phase
 // goes on, so a promise that is not durable needs no luck beyond the schedule that shows it.
 bool Walk::Flickers(const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const NodeId node = world.latest_node();
   if (world.input() != InputKind::kSynced) answered_.Remove(node);
   if (SendsOfStep(world).is_answer) answered_.Add(node);
@@ -72,7 +72,7 @@ bool Walk::Flickers(const SwarmShape& shape, CheckedRun& run) {
       IsRacing(node) || !Flip(style_.flicker) || !world.IsWithinFaultModel(crash)) {
     return false;
   }
-  run.any_world().ChooseLossOfFiles(crash);
+  run.world().ChooseLossOfFiles(crash);
   run.Do(CrashNode{node, crash.loss, crash.down});
   Count(FaultKind::kTargetedCrash);
   until_ = world.now() + crash.down + kMoment;

@@ -69,7 +69,7 @@ bool Walk::ReviveOne(const AnyWorld& world, const MessageName* like) {
 
 // Any message, timer, request or restart may be next, so every short schedule has a chance.
 void Walk::ActWithoutPhases(const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (!Flip(style_.interrupt) && (Deliver(run) || AwaitsDisks(world))) return;
   ++idle_;
   phase_key_ = Next();

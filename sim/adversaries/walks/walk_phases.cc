@@ -45,7 +45,7 @@ NodeId Walk::SomeReplicaOf(ReplicaSet from, std::uint64_t draw) {
 }
 
 void Walk::BeginPhase(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   ++idle_;
   phase_key_ = Next();
   is_made_ = taken_up_ = probes_ = false;
@@ -233,7 +233,7 @@ void Walk::Reach(const ReplicaSummary& before, const ReplicaSummary& after, Node
 // --- Moves ---------------------------------------------------------------------------------------
 
 void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   switch (move) {
     case Move::kElect:
       if (style_.flows) FireNext(std::nullopt, run);
@@ -254,7 +254,7 @@ void Walk::Make(Move move, const SwarmShape& shape, CheckedRun& run) {
 // A new operation is preferred to an old one that is asked again. A client that waits gets rid of
 // its operation by a restart.
 void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   if (kind_ != InvokeDrawn::Kind::kAny && InvokeProbe(run)) return;
   if (favourite_.has_value() && favourite_ == unanswered_) {
     mover_ = *std::exchange(unanswered_, std::nullopt);
@@ -277,7 +277,7 @@ void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
 // Where no leader is sure, any replica may serve a client. One that it asks joins the circle, in
 // place of another one of its group.
 bool Walk::Invoke(CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   asked_.Clear();
   asking_ = true;
   const bool invoked = run.Do(InvokeDrawn{mover_, kind_});
@@ -300,11 +300,11 @@ bool Walk::Invoke(CheckedRun& run) {
 bool Walk::GoOn(CheckedRun& run) {
   if (timers_-- <= 0) return false;
   if (move_ == Move::kElect) return FireNext(std::nullopt, run);
-  return !taken_up_ && run.any_world().IsWaiting(mover_.index()) && FireNext(mover_, run);
+  return !taken_up_ && run.world().IsWaiting(mover_.index()) && FireNext(mover_, run);
 }
 
 bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   CrashPoint crash;
   crash.node = node;
   crash.down = kMoment;
@@ -319,7 +319,7 @@ bool Walk::Restart(NodeId node, const SwarmShape& shape, CheckedRun& run) {
     if (budget.wipes && Flip(kRestartWipes)) crash.loss = DiskLoss::kEverything;
   }
   if (!world.IsUp(crash.node) || !world.IsWithinFaultModel(crash)) return false;
-  run.any_world().ChooseLossOfFiles(crash);
+  run.world().ChooseLossOfFiles(crash);
   run.Do(CrashNode{crash.node, crash.loss, crash.down});
   Count(crash.node.is_client() ? FaultKind::kClientCrash : FaultKind::kTargetedCrash);
   if (!node.is_client() && style_.most_restarts > 0) --style_.most_restarts;
@@ -346,7 +346,7 @@ std::optional<Walk::SetTimer> Walk::ChooseTimer(const AnyWorld& world) {
 
 // Time passes for the node `of`, or else for the whole circle, until a timer fires.
 bool Walk::FireNext(std::optional<NodeId> of, CheckedRun& run) {
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const Timers& timers = world.timers();
   std::optional<SetTimer> next;
   // A heartbeat would take up all turns.
@@ -378,7 +378,7 @@ bool Walk::FireNext(std::optional<NodeId> of, CheckedRun& run) {
 // have stopped to believe in what they heard last.
 bool Walk::Fire(std::optional<SetTimer> timer, ReplicaSet along, CheckedRun& run) {
   if (!timer.has_value()) return false;
-  const AnyWorld& world = run.any_world();
+  const AnyWorld& world = run.world();
   const TimerState& state = world.timers().at(timer->place);
   const Duration left = state.deadline - world.now();
   if (left <= Duration()) return true;
