@@ -1,5 +1,5 @@
 stampede_library(core PIC
-  HEADERS
+  HEADERS process/folders.h
     connectivity.h disk.h effects.h enum_names.h fields.h fingerprint.h hash.h keyed_random.h observation.h protocol.h
     replica_summary.h shared_map.h show.h versions.h calls/calls.h calls/object_store.h contract/adapter_traits.h
     contract/aim.h contract/check.h contract/clock_bounds.h contract/cluster.h contract/defect.h
@@ -17,7 +17,7 @@ stampede_library(core PIC
     values/ref.h values/same_bits.h values/shared_rows.h values/time.h values/type_name.h values/value_reader.h
     values/value_writer.h values/visit.h wire/bytes.h wire/frame.h wire/older.h wire/record.h wire/schema.h
     wire/wire.h
-  SOURCES
+  SOURCES process/folders.cc
     connectivity.cc show.cc contract/group_promises.cc contract/liveness_bound.cc contract/progress.cc
     contract/slips.cc groups/layout.cc groups/layout_text.cc parts/defects_with_parts.cc process/check.cc
     process/fault_hits.cc process/run_position.cc text/log_line.cc text/node_language.cc text/plain_text.cc

@@ -133,7 +133,7 @@ TEST(Assertions, AreShrunkLikeAnyOther) {
   const auto run = [&driver](const scenario::Scenario& candidate) {
     return driver.RunScenario(candidate, false, {}).value();
   };
-  const Shrunk shrunk = Shrink(scenario, run, {});
+  const Shrunk shrunk = internal::ReduceSteps(scenario, run, {});
   EXPECT_EQ(run(shrunk.scenario).run.violation->invariant, "numbers stay small");
   EXPECT_LT(shrunk.scenario.steps.size(), 3u);
 }

@@ -168,7 +168,7 @@ class Liveness {
     if (!settled_ && catch_up_.Relax()) settled_ = at_rest_ = IsAtRest(seen);
     if (!settled_ && DropUndeclared(seen)) settled_ = at_rest_ = IsAtRest(seen);
     if (settled_) return std::nullopt;
-    return Report(seen, ", and no message or timer is pending", "idle");
+    return Report(seen, ", and no message or timer is pending", internal::kIdleKind);
   }
 
   // A scenario gives the run something to do. If it was at rest, it gets time for that.

@@ -80,6 +80,10 @@ std::string NameOfKind(const Violation& violation) {
   return IsClaim(violation) ? WithoutData(violation.invariant) : violation.invariant;
 }
 
+bool ViolatesSameInvariant(const RunOutcome& run, const Violation& like) {
+  return run.violation.has_value() && NameOfKind(*run.violation) == NameOfKind(like);
+}
+
 std::string HeadlineOf(const Violation& violation) {
   return IsClaim(violation) ? violation.summary : violation.invariant + ": " + violation.summary;
 }
@@ -97,6 +101,19 @@ std::string SignatureOf(const Violation& violation) {
   // The words before the location say how the process ended.
   return head + internal::WithoutData(summary.substr(0, summary.rfind(' ', at) + 1)) +
          std::string(location);
+}
+
+bool FailsAlike(const RunOutcome& run, const Violation& like) {
+  if (!run.violation.has_value()) return false;
+  if (SignatureOf(*run.violation) == SignatureOf(like)) return true;
+  std::string_view duty = like.kind;  // what follows the kind of the deadline
+  if (run.violation->invariant != like.invariant ||
+      !duty.starts_with(internal::kDeadlineWithFaultsKind))
+    return false;
+  duty.remove_prefix(std::string_view(internal::kDeadlineWithFaultsKind).size());
+  // Without the fault, the run may fall silent before its deadline.
+  return run.violation->kind == std::string(internal::kDeadlineKind).append(duty) ||
+         run.violation->kind == std::string(internal::kIdleKind).append(duty);
 }
 
 std::string GroupId(const std::string& signature) {

@@ -16,6 +16,10 @@ namespace stampede {
 // kind, it has the summary without its data: quoted strings, and words with a digit.
 std::string SignatureOf(const Violation& violation);
 
+// The one test by which shrinking accepts a run in place of one that had the violation `like`. It
+// must have the same signature, or else violate the same invariant without a permanent fault.
+bool FailsAlike(const RunOutcome& run, const Violation& like);
+
 // Twelve hexadecimal digits that name the group of `signature`.
 std::string GroupId(const std::string& signature);
 
@@ -30,6 +34,7 @@ std::string_view LocationOf(const Violation& violation);
 bool IsClaim(const Violation& violation);
 // The invariant's name. A claim may hold data, which differ between runs with one bug.
 std::string NameOfKind(const Violation& violation);
+bool ViolatesSameInvariant(const RunOutcome& run, const Violation& like);
 // The invariant and the summary in one line.
 std::string HeadlineOf(const Violation& violation);
 

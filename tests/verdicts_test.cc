@@ -10,9 +10,10 @@
 #include "gtest/gtest.h"
 #include "stampede/core/text/json.h"
 #include "stampede/hosted/hosted.h"
-#include "stampede/hunt/executor.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/invariants/key_value_history.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
+#include "stampede/replay/process/runner.h"
 #include "tests/command.h"
 #include "tests/ledger.h"
 #include "tests/paths.h"
@@ -453,8 +454,8 @@ TEST_P(SabotageTest, LinearizabilityAloneNoticesAndTheSecondOpinionAgrees) {
     choices.sabotage = kind;
     const HuntPlan plan{
         .seed = 1, .runs = runs, .keep_going = true, .most_findings = runs + 1, .repeat_every = 1};
-    const auto result = Executor().Hunt(plan, **protocol.Open(choices), std::atomic<bool>(), {},
-                                        std::chrono::seconds(1));
+    const auto result = HuntWith(Runner(), plan, **protocol.Open(choices), std::atomic<bool>(), {},
+                                 std::chrono::seconds(1));
     EXPECT_THAT(result->nondeterministic, testing::IsEmpty()) << EnumName(kind);
     EXPECT_GT(result->repetitions.second_opinions, runs * 9 / 10) << EnumName(kind);
     EXPECT_GT(result->findings.size(), 0u) << EnumName(kind);

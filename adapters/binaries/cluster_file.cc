@@ -17,6 +17,7 @@
 #include "stampede/binaries/fault_plan.h"
 #include "stampede/binaries/interpreters.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/text/suggest.h"
 #include "stampede/harness/final_reads.h"
 #include "stampede/hunt/files/files.h"
@@ -49,11 +50,9 @@ bool HoldsCode(const std::filesystem::path& path, int depth) {
   const std::string name = path.filename();
   if (name.starts_with('.') || name == "__pycache__") return false;
   if (!std::filesystem::is_directory(path, error)) return IsCode(path);
-  for (auto at = std::filesystem::directory_iterator(path, error);
-       depth > 0 && at != decltype(at)(); at.increment(error)) {
-    if (HoldsCode(at->path(), depth - 1)) return true;
-  }
-  return false;
+  return depth > 0 && std::ranges::any_of(internal::NamesIn(path), [&](const std::string& inner) {
+           return HoldsCode(path / inner, depth - 1);
+         });
 }
 
 // Python lists the folder of its script to import from it, and each name moves its objects. So
@@ -62,13 +61,11 @@ bool HoldsCode(const std::filesystem::path& path, int depth) {
 std::set<std::string> ListedIn(const std::string& project, const std::string& cluster_file) {
   const std::set<std::string> words = absl::StrSplit(cluster_file, absl::ByAnyChar(" ;:,='\"/\\"));
   std::set<std::string> names;
-  std::error_code error;
-  for (auto at = std::filesystem::directory_iterator(project, error); at != decltype(at)();
-       at.increment(error)) {
-    const std::string name = at->path().filename();
+  for (const std::string& name : internal::NamesIn(project)) {
+    const std::filesystem::path path = std::filesystem::path(project) / name;
     if (words.contains(name) ||
-        (at->path().has_extension() && words.contains("*" + at->path().extension().string())) ||
-        HoldsCode(at->path(), 3))
+        (path.has_extension() && words.contains("*" + path.extension().string())) ||
+        HoldsCode(path, 3))
       names.insert(name);
   }
   return names;

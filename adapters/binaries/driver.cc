@@ -7,7 +7,6 @@
 #include "absl/strings/str_join.h"
 #include "stampede/binaries/checks.h"
 #include "stampede/binaries/ready_cluster.h"
-#include "stampede/binaries/shrink_plan.h"
 #include "stampede/core/process/caveats.h"
 #include "stampede/core/text/json.h"
 #include "stampede/external/driver.h"
@@ -150,7 +149,6 @@ absl::StatusOr<std::unique_ptr<ProtocolDriver>> NewDriver(const std::string& clu
   table.values = std::make_unique<internal::ProtocolValues<Binaries>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Binaries>()); };
   table.checks = NewChecks();
-  table.shrink_plan = internal::ShrinkPlanOfBinaries();
   if (ThePlan().has_start) table.call_from_start = CallFromStart;
   return internal::NewDriver(std::move(table));
 }

@@ -8,7 +8,6 @@
 #include "stampede/binaries/driver.h"
 #include "stampede/binaries/excuses.h"
 #include "stampede/binaries/node.h"
-#include "stampede/binaries/shrink_plan.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/maelstrom/availability.h"
@@ -100,7 +99,6 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
   table.values = std::make_unique<internal::ProtocolValues<Maelstrom>>();
   table.nodes.make = [] { return std::unique_ptr<AnyNodes>(new ProtocolNodes<Maelstrom>()); };
   table.checks = std::make_unique<internal::DriverChecks<Maelstrom, AllChecks>>();
-  table.shrink_plan = internal::ShrinkPlanOfBinaries();
   return internal::NewDriver(std::move(table));
 }
 

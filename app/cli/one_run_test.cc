@@ -226,8 +226,7 @@ TEST(ScenarioThatDoesNotRepeatItsRun, IsCalledABugInStampedeAndLeavesTheTrace) {
   FindingReportOptions options;
   options.shrink = ShrinkLimits{.runs = 0};
   options.replay_command = [](std::uint64_t) { return "replay"; };
-  const auto report =
-      ReportFinding({0, runs.Record(6315411525000381246, {})}, runs.protocol(), runs, options);
+  const auto report = ReportFinding({0, runs.Record(6315411525000381246, {})}, runs, options);
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_THAT(ShowFinding(*report), HasSubstr("This is a bug in Stampede"));
   EXPECT_THAT(Stampede("replay " + report->trace_file).out, HasSubstr("Every step matches"));

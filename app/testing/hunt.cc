@@ -8,15 +8,16 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/process/inherited_state.h"
-#include "stampede/hunt/executor.h"
-#include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/finding_groups.h"
 #include "stampede/hunt/folder/hunt_recorder.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/runs/demands.h"
 #include "stampede/hunt/runs/idle_choices.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/hunt/runs/second_process.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/process/usable_machine.h"
 
 namespace stampede {
@@ -35,8 +36,8 @@ HuntPlan PlanOf(const HuntOptions& options) {
 
 // Executes one run, and returns it as the result of a hunt.
 absl::StatusOr<HuntResult> MakeRun(const SeededRuns& runs, std::uint64_t run_seed,
-                                   const Executor& executor) {
-  auto made = executor.MakeRun(runs, run_seed);
+                                   const Runner& runner) {
+  auto made = runner.MakeRun(runs, run_seed);
   if (!made.ok()) return made.status();
   HuntResult result;
   result.totals = std::move(made->totals);
@@ -102,28 +103,27 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
   const auto required = ParseRequired(options.require, protocol, possible_faults);
   if (!required.ok()) return required.status();
   if (auto status = internal::MakeFolder(options.folder); !status.ok()) return status;
-  const Executor executor = Executor::For(options.limits, options.in_process);
+  const Runner runner = Runner::For(options.limits, options.in_process);
   const auto new_peer = [&] { return NewPeer(**runs); };
   static const std::atomic<bool> never = false;
   const HuntPlan plan = PlanOf(options);
   HuntRecorder recorder(nullptr, protocol, nullptr);
   recorder.Demand(*required, possible_faults);
-  auto made =
-      options.only_run.has_value()
-          ? MakeRun(**runs, *options.only_run, executor)
-          : executor.Hunt(plan, **runs, never, {}, std::chrono::milliseconds(100), new_peer);
+  auto made = options.only_run.has_value() ? MakeRun(**runs, *options.only_run, runner)
+                                           : HuntWith(runner, plan, **runs, never, {},
+                                                      std::chrono::milliseconds(100), new_peer);
   if (!made.ok()) return made.status();
   HuntResult& result = *made;
   recorder.End(plan, result);
 
   HuntReport report;
-  report.in_process = executor.in_process();
+  report.in_process = runner.in_process();
   report.totals = result.totals;
   report.repetitions = result.repetitions;
   report.unfinished = result.unfinished;
   for (const std::string& note : idle.notes) report.warnings += note + "\n";
   if (!result.nondeterministic.empty()) {
-    report.difference = executor.Locate(result.nondeterministic.front(), **runs, new_peer);
+    report.difference = LocateWith(runner, result.nondeterministic.front(), **runs, new_peer);
   }
   FindingReportOptions reporting;
   reporting.folder = options.folder;
@@ -137,11 +137,7 @@ absl::StatusOr<HuntReport> Hunt(const ProtocolDriver& protocol, const HuntOption
       return "Hunt() with .only_run = " + std::to_string(run_seed) + "u";
     };
   }
-  FindingGroups groups({.driver = &protocol,
-                        .runs = runs->get(),
-                        .options = std::move(reporting),
-                        .limits = options.limits,
-                        .in_process = executor.in_process()});
+  FindingGroups groups({.runs = runs->get(), .options = std::move(reporting), .runner = runner});
   auto finished = groups.Finish(result.findings, never);
   if (!finished.ok()) return finished.status();
   for (const Nondeterminism& found : finished->nondeterministic) {

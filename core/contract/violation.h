@@ -44,6 +44,7 @@ namespace internal {
 
 inline constexpr char kDeadlineKind[] = "deadline";
 inline constexpr char kDeadlineWithFaultsKind[] = "deadline-with-faults";  // permanent ones
+inline constexpr char kIdleKind[] = "idle";                                // no event is left
 inline constexpr char kAssertionKind[] = "assertion";
 // The summary of a failed assertion begins with this. Files without a kind rely on it.
 inline constexpr char kClaimPrefix[] = "this does not hold at ";

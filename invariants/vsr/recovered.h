@@ -111,8 +111,8 @@ class Recovered {
   // The view of the replica that just executed the operation. If the operation began a new epoch,
   // where views restart, it is the view of the message that decided the operation.
   static View DecidingView(const Observation<Vsr>& seen, Epoch epoch, View logged) {
-    const Replica& executor = seen.replica();
-    if (executor.group.epoch == epoch) return executor.view;
+    const Replica& runner = seen.replica();
+    if (runner.group.epoch == epoch) return runner.view;
     const auto* received = std::get_if<Receive<Vsr>>(&seen.input.event);
     if (received == nullptr) return logged;
     return internal::Visit(

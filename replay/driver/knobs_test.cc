@@ -138,7 +138,7 @@ TEST(Knobs, AreKeptInTracesAndScenariosAndShrinkAway) {
     return driver.RunScenario(candidate, false, {}).value();
   };
   EXPECT_EQ(run(scenario).run.fingerprint, outcome.fingerprint);
-  const Shrunk shrunk = Shrink(scenario, run, {});
+  const Shrunk shrunk = internal::ReduceSteps(scenario, run, {});
   EXPECT_THAT(shrunk.scenario.knobs, ElementsAre("small"));
   const std::string text = WriteScenario(shrunk.scenario, driver.vocabulary(), "");
   EXPECT_THAT(text, HasSubstr(R"("knobs": ["small"])"));

@@ -1,14 +1,46 @@
 #include "stampede/replay/process/runner.h"
 
+#include <sstream>
 #include <utility>
 
-#include "stampede/replay/process/result_text.h"
-#include "stampede/replay/process/scenario_in_child.h"
+#include "stampede/replay/internal/scenario_run.h"
 
 namespace stampede {
+namespace {
 
-absl::StatusOr<CallResult> RunExecutor::Call(const std::function<std::string()>& call,
-                                             CallOptions options) const {
+// A run's result and outputs, as the child sends them to its parent.
+struct ScenarioRun {
+  ScenarioResult result;
+  std::vector<std::string> story;
+  std::string trace;
+  std::string scenario;  // as the text of a file
+  std::string history;
+  STAMPEDE_FIELDS(ScenarioRun, result, story, trace, scenario, history)
+};
+
+absl::StatusOr<ScenarioRun> RunInThisChild(const ProtocolDriver& protocol,
+                                           const scenario::Scenario& scenario,
+                                           const RunOutputs& wanted) {
+  ScenarioRun run;
+  std::ostringstream trace;
+  scenario::Scenario recorded;
+  RunOutputs outputs = wanted;
+  if (wanted.story) outputs.story = [&](const std::string& line) { run.story.push_back(line); };
+  if (wanted.trace != nullptr) outputs.trace = &trace;
+  if (wanted.scenario != nullptr) outputs.scenario = &recorded;
+  if (wanted.history != nullptr) outputs.history = &run.history;
+  auto result = protocol.RunScenario(scenario, /*without_defect=*/false, outputs);
+  if (!result.ok()) return result.status();
+  run.result = *std::move(result);
+  run.trace = trace.str();
+  if (wanted.scenario != nullptr) run.scenario = WriteScenario(recorded, protocol.vocabulary(), "");
+  return run;
+}
+
+}  // namespace
+
+absl::StatusOr<CallResult> Runner::Call(const std::function<std::string()>& call,
+                                        CallOptions options) const {
   if (!in_process()) {
     options.limits = *children_;
     return CallSurviving(call, std::move(options));
@@ -18,25 +50,25 @@ absl::StatusOr<CallResult> RunExecutor::Call(const std::function<std::string()>&
   return result;
 }
 
-absl::StatusOr<CallResult> RunExecutor::CallTrying(
-    const std::function<std::string(const RunExecutor& variants)>& call, CallOptions options,
-    bool is_fatal) const {
-  if (in_process()) {
-    return Call([&] { return call(*this); }, std::move(options));
-  }
+absl::StatusOr<std::string> Runner::SuperviseChild(
+    const std::function<std::string(const Runner&)>& work, CallOptions options) const {
   options.limits = *children_;
-  const auto call_with = [&](const RunExecutor& variants) {
-    return CallInChild([&] { return call(variants); }, options);
+  const auto call_with = [&](const Runner& variants) {
+    return CallInChild([&] { return work(variants); }, options);
   };
-  if (!is_fatal) {
-    auto called = call_with(RunExecutor());
-    if (!called.ok() || called->stopped || !called->death.has_value()) return called;
-  }
-  return call_with(*this);
+  const bool is_fatal =
+      !options.fatal_steps.empty() || IsFatal(options.known_violation.value_or(""));
+  auto called = call_with(is_fatal ? *this : Runner());
+  if (!is_fatal && called.ok() && !called->stopped && called->death.has_value())
+    called = call_with(*this);
+  if (!called.ok()) return called.status();
+  if (called->stopped) return absl::CancelledError("interrupted");
+  if (called->death.has_value()) return absl::DataLossError(called->death->AsFatalStep(1).summary);
+  return std::move(called->value);
 }
 
-absl::StatusOr<std::vector<FatalStep>> RunExecutor::FatalStepsOf(const std::function<void()>& call,
-                                                                 CallOptions options) const {
+absl::StatusOr<std::vector<FatalStep>> Runner::FatalStepsOf(const std::function<void()>& call,
+                                                            CallOptions options) const {
   if (in_process()) return std::vector<FatalStep>();
   const auto called = Call(
       [&call] {
@@ -48,7 +80,7 @@ absl::StatusOr<std::vector<FatalStep>> RunExecutor::FatalStepsOf(const std::func
   return called->fatal_steps;
 }
 
-std::optional<Death> RunExecutor::CallHere(const std::function<void()>& make_run) const {
+std::optional<Death> Runner::CallHere(const std::function<void()>& make_run) const {
   if (in_process()) {
     make_run();
     return std::nullopt;
@@ -73,8 +105,16 @@ std::optional<Death> RunExecutor::CallHere(const std::function<void()>& make_run
   return std::nullopt;
 }
 
-absl::StatusOr<RunExecutor::OneRun> RunExecutor::MakeRun(const SeededRuns& runs,
-                                                         std::uint64_t run_seed) const {
+std::string Runner::KeepingStart(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                                 const std::function<std::string()>& call) const {
+  if (!in_process() || !protocol.shares_starts()) return call();
+  const auto spec = SpecOfScenario(protocol, scenario);
+  auto text = spec.ok() ? protocol.CallFromStart(*spec, 0, call) : std::nullopt;
+  return text.has_value() ? *std::move(text) : call();
+}
+
+absl::StatusOr<Runner::OneRun> Runner::MakeRun(const SeededRuns& runs,
+                                               std::uint64_t run_seed) const {
   const auto called = Call([&] {
     const auto worker = runs.NewWorker();
     const RunOutcome outcome = worker->Run(run_seed);
@@ -87,11 +127,41 @@ absl::StatusOr<RunExecutor::OneRun> RunExecutor::MakeRun(const SeededRuns& runs,
   return run;
 }
 
-absl::StatusOr<ScenarioResult> RunExecutor::RunScenario(const ProtocolDriver& protocol,
-                                                        const scenario::Scenario& scenario,
-                                                        const RunOutputs& outputs) const {
-  return in_process() ? protocol.RunScenario(scenario, false, outputs)
-                      : RunScenarioInChild(protocol, scenario, false, outputs, *children_);
+absl::StatusOr<ScenarioResult> Runner::RunScenario(const ProtocolDriver& protocol,
+                                                   const scenario::Scenario& scenario,
+                                                   const RunOutputs& outputs) const {
+  if (in_process()) return protocol.RunScenario(scenario, /*without_defect=*/false, outputs);
+  const bool asks = outputs.story || outputs.trace != nullptr || outputs.scenario != nullptr ||
+                    outputs.history != nullptr;
+  CallOptions options;
+  options.limits = *children_;
+  const auto call = [&] {
+    return internal::ResultText(RunInThisChild(protocol, scenario, outputs));
+  };
+  const auto called = asks ? CallSurviving(call, options) : CallInChild(call, options);
+  if (!called.ok()) return called.status();
+  if (called->death.has_value() && called->death->from_outside) {
+    return absl::ResourceExhaustedError("the process executing the run was twice " +
+                                        called->death->how);
+  }
+  if (called->death.has_value()) {
+    ScenarioResult result;
+    result.run = called->death->AsOutcome();
+    return result;
+  }
+  auto run = internal::ReadResult<ScenarioRun>(called->value);
+  if (!run.ok()) return run.status();
+  if (outputs.story) {
+    for (const std::string& line : run->story) outputs.story(line);
+  }
+  if (outputs.trace != nullptr) *outputs.trace << run->trace;
+  if (outputs.history != nullptr) *outputs.history = std::move(run->history);
+  if (outputs.scenario != nullptr) {
+    auto recorded = ParseScenario(run->scenario, protocol.vocabulary());
+    if (!recorded.ok()) return recorded.status();
+    *outputs.scenario = *std::move(recorded);
+  }
+  return std::move(run->result);
 }
 
 }  // namespace stampede

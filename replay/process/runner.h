@@ -1,5 +1,5 @@
-// Chooses where runs are made: in child processes, so that a protocol cannot end this program, or
-// in this process, as a debugger needs.
+// Decides where runs are made: in child processes, so that a protocol cannot end this program, or
+// in this process, as a debugger needs. Its callers need not know which.
 #ifndef STAMPEDE_REPLAY_PROCESS_RUNNER_H_
 #define STAMPEDE_REPLAY_PROCESS_RUNNER_H_
 
@@ -12,31 +12,43 @@
 #include "absl/status/statusor.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/result_text.h"
 
 namespace stampede {
 
-// Makes single runs and scenarios. Its callers need not know whether that happens in a child.
-class RunExecutor {
+class Runner {
  public:
   // Uses children with these limits, or this process if `children` is nullopt.
-  explicit RunExecutor(const std::optional<ChildLimits>& children = std::nullopt)
+  explicit Runner(const std::optional<ChildLimits>& children = std::nullopt)
       : children_(children) {}
-  RunExecutor(const ChildLimits& limits, bool in_process) {
-    if (!in_process) children_ = limits;
+  // Follows `in_process`, but never forks a process with other threads: the child would lack them.
+  static Runner For(const ChildLimits& limits, bool in_process) {
+    return in_process || RunsOtherThreads() ? Runner() : Runner(limits);
   }
 
   bool in_process() const { return !children_.has_value(); }
   const std::optional<ChildLimits>& children() const { return children_; }
 
-  // Calls `call` like CallSurviving(). The executor's limits replace `options.limits`.
+  // For a `call` that makes few runs: see CallSurviving(). The runner's limits replace
+  // `options.limits`, here and below.
   absl::StatusOr<CallResult> Call(const std::function<std::string()>& call,
                                   CallOptions options = {}) const;
-  // For a `call` that tries variants of a run, as shrinking does. If a variant ends the process,
-  // `call` is repeated with an executor that makes each variant in its own child. If the run itself
-  // `is_fatal`, `call` gets that executor from the start.
-  absl::StatusOr<CallResult> CallTrying(
-      const std::function<std::string(const RunExecutor& variants)>& call, CallOptions options,
-      bool is_fatal) const;
+
+  // For `work` that tries many variants of a run, as shrinking does. It gets one child for all of
+  // them. If a variant ends that child, `work` starts again with a runner that gives each variant
+  // its own. It does so at once if `options` say that the run itself ends its process.
+  // Returns a CancelledError after `options.stop`, and a DataLossError if the child dies anyway.
+  template <class T>
+  absl::StatusOr<T> Supervise(const std::function<absl::StatusOr<T>(const Runner& variants)>& work,
+                              CallOptions options) const {
+    if (in_process()) return work(*this);
+    const auto text =
+        SuperviseChild([&](const Runner& variants) { return internal::ResultText(work(variants)); },
+                       std::move(options));
+    if (!text.ok()) return text.status();
+    return internal::ReadResult<T>(*text);
+  }
+
   // The steps at which the runs of `call` end their process. If in_process(), returns no steps and
   // does not call `call`.
   absl::StatusOr<std::vector<FatalStep>> FatalStepsOf(const std::function<void()>& call,
@@ -47,6 +59,11 @@ class RunExecutor {
   // other way, this returns its death in place of the call.
   std::optional<Death> CallHere(const std::function<void()>& make_run) const;
 
+  // Calls `call`, which makes one run of `scenario`. If runs share a start, which is slow to make,
+  // that happens in a fork, and this process keeps the start for the next run.
+  std::string KeepingStart(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
+                           const std::function<std::string()>& call) const;
+
   // The result of MakeRun(), which makes one run with a new worker.
   struct OneRun {
     RunOutcome outcome;
@@ -55,12 +72,16 @@ class RunExecutor {
   };
   absl::StatusOr<OneRun> MakeRun(const SeededRuns& runs, std::uint64_t run_seed) const;
 
-  // See ProtocolDriver::RunScenario().
+  // Like ProtocolDriver::RunScenario(). If a step ends a child, the run has the matching violation
+  // (IsFatal), and its outputs end at that step.
   absl::StatusOr<ScenarioResult> RunScenario(const ProtocolDriver& protocol,
                                              const scenario::Scenario& scenario,
                                              const RunOutputs& outputs) const;
 
  private:
+  absl::StatusOr<std::string> SuperviseChild(const std::function<std::string(const Runner&)>& work,
+                                             CallOptions options) const;
+
   std::optional<ChildLimits> children_;
 };
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/wire/same_cluster.h"
 #include "stampede/replay/records/record_reader.h"
@@ -14,16 +15,13 @@ namespace stampede::internal {
 namespace {
 
 std::vector<std::string> RecordsIn(const std::string& folder) {
-  namespace fs = std::filesystem;
   std::vector<std::string> paths;
-  std::error_code error;
-  for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
+  for (const std::string& name : internal::NamesIn(folder)) {
+    const std::filesystem::path path = std::filesystem::path(folder) / name;
     std::error_code ignored;
-    if (entry->path().extension() == kRecordEnding && entry->is_regular_file(ignored))
-      paths.push_back(entry->path().string());
+    if (path.extension() == kRecordEnding && std::filesystem::is_regular_file(path, ignored))
+      paths.push_back(path.string());
   }
-  std::sort(paths.begin(), paths.end());
   return paths;
 }
 

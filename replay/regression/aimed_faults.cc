@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/replay/shrink/search/aimed_plans.h"
@@ -180,7 +181,7 @@ class FaultAimer {
     if (offset == std::string::npos) return {lasting(saved)};
     const std::string function = saved.site.substr(0, offset);
     probe.steps[index] = lasting({saved.nodes, function + "+*", Microseconds(1), std::nullopt});
-    const std::string sites = CallKeepingStart(protocol_, probe, [&] {
+    const std::string sites = Runner().KeepingStart(protocol_, probe, [&] {
       protocol_.RunScenario(probe, false, {}).status().IgnoreError();
       std::string lines;
       for (const StallLog::Entry& entry : StallLog::OfThisThread().entries) {

@@ -20,13 +20,13 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/regression/stored_check.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/replay/shrink/reduce/scenario_faults.h"
-#include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/sim/caveat_kind.h"
 #include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -119,7 +119,7 @@ absl::StatusOr<StageRuns> OpenStage(const SearchStage& stage, const ProtocolDriv
   const auto keeping_start = [&protocol, &saved](const auto& run) {
     if (!protocol.shares_starts()) return run();
     const std::string text =
-        CallKeepingStart(protocol, saved, [&] { return JsonLine(ToJson(run())); });
+        Runner().KeepingStart(protocol, saved, [&] { return JsonLine(ToJson(run())); });
     SearchedRun summary;
     if (!FromJson(ParseJson(text).value_or(Json()), summary).ok()) summary.is_undecided = true;
     return summary;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "stampede/core/process/run_position.h"
-#include "stampede/replay/shrink/shrinker.h"
+#include "stampede/replay/shrink/plans.h"
 
 namespace stampede::internal {
 
@@ -58,10 +58,13 @@ std::uint64_t ShrinkBudget::Spent() {
   return events_ += all - std::exchange(seen_events_, all);
 }
 
+bool ShrinkBudget::IsInterrupted() const {
+  return ChildStop().load() || (limits_.stop != nullptr && limits_.stop->load());
+}
+
 bool ShrinkBudget::IsStopped() {
   const bool is_late = limits_.time.has_value() && elapsed() > *limits_.time;
-  const bool is_stopped =
-      is_late || ChildStop().load() || (limits_.stop != nullptr && limits_.stop->load());
+  const bool is_stopped = is_late || IsInterrupted();
   cut_short |= is_stopped;
   return is_stopped;
 }

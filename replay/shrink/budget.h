@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "stampede/hunt/findings/shrink_within.h"
+#include "stampede/replay/shrink/shrink.h"
 
 namespace stampede::internal {
 
@@ -41,6 +41,9 @@ class ShrinkBudget {
   std::uint64_t usual_events() const { return usual_events_; }
   std::chrono::duration<double> elapsed() const { return Clock::now() - start_; }
 
+  std::size_t actions_before() const { return steps_before_; }
+
+  bool IsInterrupted() const;
   // Whether no further pass may begin.
   bool IsStopped();
   // Whether the current pass has used its `share` of the limits. Call it before every run.

@@ -1,4 +1,4 @@
-// The measure by which the shrinker chooses among scenarios: how much a person must read.
+// The order in which the shrinker prefers scenarios: how much a person must read.
 #ifndef STAMPEDE_REPLAY_SHRINK_COST_H_
 #define STAMPEDE_REPLAY_SHRINK_COST_H_
 
@@ -9,11 +9,24 @@
 
 namespace stampede::internal {
 
+// The part of the cost that is known without a run. Reducing lowers it with each change that it
+// accepts, and so terminates.
+struct ScenarioSize {
+  std::uint64_t actions = 0;
+  std::uint64_t items = 0;     // nodes, and the targets and details of faults
+  std::uint64_t settings = 0;  // that are not the defaults
+  std::uint64_t times = 0;     // their size in bits
+  std::uint64_t digits = 0;    // of the times, without zeros at the end
+  friend auto operator<=>(const ScenarioSize&, const ScenarioSize&) = default;
+};
+ScenarioSize SizeOf(const scenario::Scenario& scenario);
+
 // Lower is easier to read. Compared member by member.
 struct ReadingCost {
+  bool needs_permanent_fault = false;  // to get stuck; a user may doubt such a finding
   std::uint64_t lines = 0;
   std::uint64_t replicas = 0;
-  std::uint64_t actions = 0;
+  ScenarioSize size = {};
   friend auto operator<=>(const ReadingCost&, const ReadingCost&) = default;
 
   // For the choice between forms of a scenario: its actions and the rows of its timeline together.

@@ -1,11 +1,9 @@
-// The shrinker's passes for nodes whose messages and timers a scenario can name. The first ones
-// reduce the run. That cannot turn a long way to a failure into a short one, so the later ones
-// search for other runs (other_runs.h).
+#include "stampede/replay/shrink/passes.h"
+
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "stampede/core/text/node_language.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/shrink/normalize/drops_as_cuts.h"
@@ -15,11 +13,37 @@
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/replay/shrink/search/other_runs.h"
-#include "stampede/replay/shrink/shrinker.h"
 
 namespace stampede::internal {
 
 using scenario::Scenario;
+
+namespace {
+
+// Even half of it would be worse to read than the timed scenario.
+bool HasHopelessSchedule(const Shrinker& shrinker) {
+  const ReadingCost& cost = shrinker.cost();
+  return shrinker.best().scenario.manual_timers &&
+         ReadingCost{.lines = cost.lines / 2, .size = {cost.size.actions / 2}}.Total() >
+             shrinker.timed_cost().Total();
+}
+
+// It leaves little to gain: any run with timers that fire by themselves is much longer.
+bool HasShortSchedule(const Shrinker& shrinker) {
+  constexpr std::size_t kMaxActions = 30;
+  return shrinker.best().scenario.manual_timers && shrinker.cost().size.actions <= kMaxActions;
+}
+
+Duration LastTimeOf(const Scenario& scenario) {
+  Time last;
+  for (const scenario::Step& step : scenario.steps) {
+    if (const auto* at = std::get_if<scenario::AtTime>(&step.trigger))
+      last = std::max(last, at->at);
+  }
+  return last - Time();
+}
+
+}  // namespace
 
 void ReplaceDropsWithCuts(Shrinker& shrinker) {
   const Scenario& from = shrinker.best_timed().scenario;
@@ -127,7 +151,7 @@ void TryEveryRemoval(Shrinker& shrinker) {
   shrinker.Edit([&](Scenario best) {
     const auto fails = [&](const Scenario& variant) {
       const ScenarioResult result = shrinker.Judge(variant);
-      if (!shrinker.IsAlike(result.run) || !result.stuck.empty()) return false;
+      if (!result.run.violation.has_value() || !result.stuck.empty()) return false;
       shrinker.budget().NoteRemoval();
       return true;
     };
@@ -165,8 +189,6 @@ std::optional<Scenario> Retimed(Shrinker& shrinker, const Scenario& from, std::u
   return exact != from && fails(exact) ? std::optional(std::move(exact)) : std::nullopt;
 }
 
-namespace {
-
 // "Place 24 instead of 25" is another lie once an earlier operation is gone. "One less" is not.
 void StateLiesAsChanges(Shrinker& shrinker) {
   if (shrinker.best().scenario.byzantine.lies.empty()) return;
@@ -176,14 +198,6 @@ void StateLiesAsChanges(Shrinker& shrinker) {
 void FinishSchedule(Shrinker& shrinker) {
   if (shrinker.best().scenario.manual_timers && !shrinker.best().finished)
     shrinker.Improve(shrinker.best());
-}
-
-// Even half of it would be worse to read than the timed scenario.
-bool HasHopelessSchedule(const Shrinker& shrinker) {
-  const ReadingCost& cost = shrinker.cost();
-  return shrinker.best().scenario.manual_timers &&
-         ReadingCost{cost.lines / 2, cost.replicas, cost.actions / 2}.Total() >
-             shrinker.timed_cost().Total();
 }
 
 void ReduceSchedule(Shrinker& shrinker) {
@@ -202,12 +216,6 @@ void PolishSchedule(Shrinker& shrinker) {
     return;
   if (auto schedule = shrinker.ReduceAsSchedule(shrinker.best().scenario, /*is_thorough=*/true))
     shrinker.Offer(*std::move(schedule));
-}
-
-// It leaves little to gain: any run with timers that fire by themselves is much longer.
-bool HasShortSchedule(const Shrinker& shrinker) {
-  constexpr std::size_t kMaxActions = 30;
-  return shrinker.best().scenario.manual_timers && shrinker.cost().actions <= kMaxActions;
 }
 
 void ReduceTimed(Shrinker& shrinker) {
@@ -231,38 +239,6 @@ void SketchScheduleUnlessStuck(Shrinker& shrinker) {
   if (!shrinker.waits()) SketchSchedule(shrinker);
 }
 
-Duration LastTimeOf(const Scenario& scenario) {
-  Time last;
-  for (const scenario::Step& step : scenario.steps) {
-    if (const auto* at = std::get_if<scenario::AtTime>(&step.trigger))
-      last = std::max(last, at->at);
-  }
-  return last - Time();
-}
-
-constexpr ShrinkPass kPassesOfWalk[] = {{SketchSchedule, ShrinkPass::kInspection, 1}};
-constexpr ShrinkPass kPassesOfSprint[] = {{ReduceTimed, ShrinkPass::kOutcomes, 1}};
-constexpr ShrinkPass kPassesOfAnyRun[] = {
-    {TakeOutExam, ShrinkPass::kOutcomes, 1},
-    {StateLiesAsChanges, ShrinkPass::kInspection, 1},
-    {RemoveLiars, ShrinkPass::kOutcomes, 1},
-    {ReplaceDropsWithCuts, ShrinkPass::kInspection, 1},
-    {SketchScheduleUnlessStuck, ShrinkPass::kInspection, 1},
-    {ReduceTimedUnlessShortSchedule, ShrinkPass::kOutcomes, 1}};
-
-void SearchSmallClusters(Shrinker& shrinker) {
-  SearchByWalks(shrinker, kPassesOfWalk, kPassesOfSprint);
-}
-
-void HuntSmall(Shrinker& shrinker) {
-  HuntForShorterRun(shrinker, kPassesOfAnyRun);
-}
-
-// Walks need a short scenario as their model, and cannot get stuck.
-void HuntSmallIfLong(Shrinker& shrinker) {
-  if (HasStayedLong(shrinker)) HuntSmall(shrinker);
-}
-
 // Counts of messages keep the idle time before a fault, and the faults before that.
 void ReduceWithTimes(Shrinker& shrinker) {
   constexpr std::uint64_t kSalts = 4;
@@ -272,7 +248,7 @@ void ReduceWithTimes(Shrinker& shrinker) {
   if (!timed.has_value()) return;
   Shrunk reduced = shrinker.Reduce(*timed);
   // A saved test with names follows edits of the code better, so the times must gain a lot.
-  if (CountActions(reduced.scenario) * 3 <= shrinker.timed_cost().actions * 2 ||
+  if (CountActions(reduced.scenario) * 3 <= shrinker.timed_cost().size.actions * 2 ||
       LastTimeOf(reduced.scenario) * 2 < LastTimeOf(*timed))
     shrinker.Offer(std::move(reduced));
 }
@@ -282,7 +258,7 @@ void ChooseForm(Shrinker& shrinker) {
   // Its names follow edits of the code better than times do, and a few are no burden.
   constexpr std::size_t kFewActions = 6;
   // Whoever starts from a schedule wants one.
-  if (shrinker.cost().actions <= kFewActions || shrinker.original().manual_delivery) return;
+  if (shrinker.cost().size.actions <= kFewActions || shrinker.original().manual_delivery) return;
   const Scenario schedule = shrinker.best().scenario;
   if (shrinker.best_timed().scenario != schedule) shrinker.OfferForm(shrinker.best_timed());
   if (!schedule.manual_delivery || !schedule.manual_timers) return;
@@ -305,9 +281,9 @@ void ReduceWithMargins(Shrinker& shrinker) {
   if (shrinker.best().scenario.manual_delivery || !shrinker.best().finished) return;
   shrinker.budget().GrowWithSuccess();
   for (std::uint64_t before = UINT64_MAX;
-       shrinker.cost().actions > kFewActions && shrinker.cost().actions < before;) {
+       shrinker.cost().size.actions > kFewActions && shrinker.cost().size.actions < before;) {
     const Scenario tight = shrinker.best().scenario;
-    before = shrinker.cost().actions;
+    before = shrinker.cost().size.actions;
     AddMargins(shrinker);
     if (shrinker.best().scenario != tight) shrinker.Improve(shrinker.best());
   }
@@ -333,48 +309,6 @@ void MakeReadable(Shrinker& shrinker) {
       return shrinker.budget().HasUsedExtension() ? ScenarioResult() : shrinker.Judge(variant);
     });
   });
-}
-
-constexpr ShrinkPass kPassesOfSteps[] = {
-    {TakeOutExam, ShrinkPass::kOutcomes, 1},
-    {ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
-    {StateLiesAsChanges, ShrinkPass::kInspection, 1},
-    {RemoveLiars, ShrinkPass::kOutcomes, 1},
-    {ReplaceDropsWithCuts, ShrinkPass::kInspection, 1},
-    // The runs of a schedule are the shortest, so there is soon a readable result.
-    {SketchScheduleUnlessStuck, ShrinkPass::kInspection, 0.25},
-    {FinishSchedule, ShrinkPass::kOutcomes, 0.3},
-    {ReduceTimedUnlessSchedule, ShrinkPass::kOutcomes, 0.35},
-    {HuntSmallIfLong, ShrinkPass::kInspection, 0.6},
-    {SearchSmallClusters, ShrinkPass::kInspection, 0.6},
-    {ReduceTimed, ShrinkPass::kOutcomes, 0.6},
-    // Holds have become drops by now, and the failure may have simpler causes.
-    {ReplaceDropsWithCuts, ShrinkPass::kInspection, 1},
-    {ReduceTimedUnlessShortSchedule, ShrinkPass::kOutcomes, 0.65},
-    {FinishWhileItSucceeds, ShrinkPass::kOutcomes, 0.65},
-    {ReduceWithTimes, ShrinkPass::kInspection, 0.7},
-    {ReduceSchedule, ShrinkPass::kInspection, 0.75},
-    {HuntSmall, ShrinkPass::kInspection, 0.85},
-    {PolishSchedule, ShrinkPass::kInspection, 0.9},
-    {FinishWhileItSucceeds, ShrinkPass::kOutcomes, 0.93},
-    {ChooseForm, ShrinkPass::kInspection, 0.97},
-    {ReduceWithMargins, ShrinkPass::kOutcomes, 0.97},
-    {RemoveLiars, ShrinkPass::kOutcomes, 1},
-    {MakeReadable, ShrinkPass::kInspection, 1},
-    {AddMargins, ShrinkPass::kOutcomes, 1},
-    {TryEveryRemoval, ShrinkPass::kOutcomes, 1},
-    {RestoreExam, ShrinkPass::kOutcomes, 1}};
-
-}  // namespace
-
-// Each limit is about 20 CPU seconds.
-ShrinkPlan ShrinkPlanOf(const ProtocolDriver& protocol) {
-  if (protocol.shrink_plan() != nullptr) return *protocol.shrink_plan();
-  if (NodesAreExternal())
-    return {.passes = kPassesOfSteps, .events = 600'000, .events_of_child = 300};
-  if (protocol.has_files())
-    return {.passes = kPassesOfSteps, .events = 4'000'000, .events_of_child = 250};
-  return {kPassesOfSteps, 16'000'000};
 }
 
 }  // namespace stampede::internal

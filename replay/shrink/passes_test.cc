@@ -235,9 +235,8 @@ TEST(ShrinkResult, IsNotWantedAndThenAStormIsRepeatedOnce) {
   FindingReportOptions options;
   options.replay_command = [](std::uint64_t) { return ""; };
   const FindingReport report = *ReportFinding({0, storm}, raft, *runs, options);
-  EXPECT_EQ(
-      SayIfDefectIsNeedless(*runs, storm.seed, "storm", RunExecutor(std::nullopt), storm.steps),
-      "");
+  EXPECT_EQ(SayIfDefectIsNeedless(*runs, storm.seed, "storm", Runner(std::nullopt), storm.steps),
+            "");
   EXPECT_FALSE(report.timeline.rows.empty());
   EXPECT_LT(steps() - before, storm.steps + storm.steps / 4);
 }

@@ -1,22 +1,22 @@
+// The passes for real processes. Their runs take seconds, and removing one step changes all later
+// ones.
 #include <optional>
 #include <utility>
 
 #include "stampede/binaries/shrink_plan.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/normalize/explicit_steps.h"
+#include "stampede/replay/shrink/passes.h"
 #include "stampede/replay/shrink/reduce/fewer_stalls.h"
 #include "stampede/replay/shrink/search/aimed_plans.h"
-#include "stampede/replay/shrink/search/other_runs.h"
 #include "stampede/replay/shrink/search/small_plans.h"
-#include "stampede/replay/shrink/shrinker.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
-namespace {
 
 using scenario::Scenario;
 
-constexpr std::size_t kFewActions = 10;
+constexpr std::size_t kFewProcessActions = 10;
 
 // Most runs have stalls, and most violations need none.
 void RemoveStalls(Shrinker& shrinker) {
@@ -26,7 +26,7 @@ void RemoveStalls(Shrinker& shrinker) {
 void FindSmallPlan(Shrinker& shrinker) {
   constexpr std::uint64_t kMaxPlans = 60;
   const Scenario plain = WithoutStalls(shrinker.best().scenario);
-  if (CountActions(plain) <= kFewActions) return;
+  if (CountActions(plain) <= kFewProcessActions) return;
   // Without its stalls the run is another, so only a plan can show that they are needless. If they
   // are needed, no plan fails.
   if (plain != shrinker.best().scenario) shrinker.budget().share = 0.45;
@@ -38,7 +38,7 @@ void FindSmallPlan(Shrinker& shrinker) {
   if (!shrinker.Inspect([&] { plans.emplace(shrinker.protocol(), plain); })) return;
   // Aiming makes runs of its own, which must not end this process.
   const bool can_aim =
-      HasServerFaults(shrinker.protocol().vocabulary()) && !shrinker.limits().children.has_value();
+      HasServerFaults(shrinker.protocol().vocabulary()) && shrinker.runner().in_process();
   for (std::uint64_t number = 0; number < kMaxPlans && !shrinker.is_small_plan(); ++number) {
     if (is_done(plans->Draw(number))) return;
     if (number == kMaxPlans / 4 && can_aim) {
@@ -57,7 +57,8 @@ void NameStalls(Shrinker& shrinker) {
       named, [&](const Scenario& variant) { return shrinker.Fails(variant); },
       [&] { return shrinker.budget().IsOver(); });
   // One step for all stalls is easier to read than a hundred.
-  if (CountActions(fewer) <= CountActions(whole) + kFewActions) shrinker.Rewrite(std::move(fewer));
+  if (CountActions(fewer) <= CountActions(whole) + kFewProcessActions)
+    shrinker.Rewrite(std::move(fewer));
 }
 
 // These forms survive the removal of earlier steps. A plan has them already.
@@ -69,7 +70,7 @@ void ReplaceNamesWithTimes(Shrinker& shrinker) {
     shrinker.Rewrite(*std::move(timed));
 }
 
-void ReduceSteps(Shrinker& shrinker) {
+void ReduceBest(Shrinker& shrinker) {
   shrinker.Improve(shrinker.best());
 }
 
@@ -81,44 +82,6 @@ void TimeCrashes(Shrinker& shrinker) {
     };
     shrinker.Rewrite(shrinker.Derived(shrinker.best().scenario, timed));
   }
-}
-
-constexpr ShrinkPass kPassesOfOtherRun[] = {{RemoveStalls, ShrinkPass::kOutcomes, 1},
-                                            {ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
-                                            {ReplaceNamesWithTimes, ShrinkPass::kInspection, 1},
-                                            {ReduceSteps, ShrinkPass::kOutcomes, 1}};
-
-// Reducing the original is slow, and often stalls: hardly any step can go without moving the
-// others.
-void HuntSmallIfLong(Shrinker& shrinker) {
-  if (!shrinker.is_small_plan() && HasStayedLong(shrinker))
-    HuntForShorterRun(shrinker, kPassesOfOtherRun);
-}
-
-constexpr ShrinkPass kPasses[] = {{RemoveStalls, ShrinkPass::kOutcomes, 1},
-                                  {ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
-                                  {FindSmallPlan, ShrinkPass::kInspection, 0.6},
-                                  {ReplaceNamesWithTimes, ShrinkPass::kInspection, 0.7},
-                                  {HuntSmallIfLong, ShrinkPass::kInspection, 0.75},
-                                  {NameStalls, ShrinkPass::kInspection, 0.85},
-                                  {TakeOutExam, ShrinkPass::kOutcomes, 1},
-                                  {FinishWhileItSucceeds, ShrinkPass::kOutcomes, 0.97},
-                                  {TimeCrashes, ShrinkPass::kInspection, 1},
-                                  {TryEveryRemoval, ShrinkPass::kOutcomes, 1},
-                                  {RestoreExam, ShrinkPass::kOutcomes, 1}};
-
-}  // namespace
-
-const ShrinkPlan* ShrinkPlanOfBinaries() {
-  static constexpr ShrinkPlan kPlan = {
-      .passes = kPasses,
-      .events = 650'000,  // about two minutes
-      .events_of_start = 1'000,
-      .events_of_child = 160,
-      .liveness_divisor = 4,
-      .min_step_timeout = std::chrono::seconds(1),  // a start is a step
-      .coarse = Milliseconds(500)};
-  return &kPlan;
 }
 
 }  // namespace stampede::internal

@@ -11,7 +11,6 @@
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/normalize/explicit_steps.h"
 #include "stampede/replay/shrink/reduce/schedule_reducer.h"
-#include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/sim/traits_of_runs.h"
 
 namespace stampede::internal {
@@ -43,12 +42,12 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   original_run_ = first->run;
   if (IsFatal(violation().invariant) || violation().invariant == kStormName) budget_.NoteDearRuns();
   // Of the variants of a run that hangs, many hang, too.
-  if (auto shorter = executor_.children();
+  if (auto shorter = variants_.children();
       shorter.has_value() && violation().invariant == kHangName) {
     shorter->step_timeout =
         std::min(shorter->step_timeout,
                  std::max(plan_.min_step_timeout, shorter->step_timeout / kStepTimeoutDivisor));
-    executor_ = RunExecutor(shorter);
+    variants_ = Runner(shorter);
   }
   // A variant may never end, and one that is much longer is not better to read.
   max_steps_ = 4 * first->run.steps + 10'000;
@@ -59,7 +58,7 @@ absl::Status Shrinker::Begin(Scenario scenario) {
   if (!is_of_other_run_ && limits_.on_improvement) {
     // The guard admits no variant that exceeds the fault model further.
     budget_.WithoutCounting([&] {
-      const std::string beyond = KeepingStart(original_, [&] {
+      const std::string beyond = runner_.KeepingStart(protocol_, original_, [&] {
         return ExceedsFaultModel(protocol_, original_, violation(), guard_->MaxJump(original_))
                    ? "beyond"
                    : "";
@@ -81,7 +80,7 @@ scenario::Scenario Shrinker::WithAllAsSteps(const Scenario& scenario) {
   Scenario whole = scenario;
   RunOutputs outputs;
   outputs.scenario = &whole;
-  executor_.RunScenario(protocol_, scenario, outputs).status().IgnoreError();
+  variants_.RunScenario(protocol_, scenario, outputs).status().IgnoreError();
   whole.title = scenario.title;
   whole.why = scenario.why;
   return FailsUnguarded(whole) ? whole : scenario;
@@ -100,7 +99,7 @@ void Shrinker::RunPasses(std::span<const ShrinkPass> passes) {
 bool Shrinker::ShrinkAnother(Scenario other, std::span<const ShrinkPass> passes) {
   other.title = original_.title;
   other.why = original_.why;
-  Shrinker shrinker(limits_, protocol_, plan_, budget_, inspects_);
+  Shrinker shrinker(limits_, protocol_, plan_, budget_, runner_, inspects_);
   shrinker.is_of_other_run_ = true;
   // Only its result has to stay stuck for the whole bound.
   const Duration bound = other.liveness_bound;
@@ -127,19 +126,23 @@ bool Shrinker::waits() const {
 
 // --- Judging -------------------------------------------------------------------------------------
 
-bool Shrinker::IsAlike(const RunOutcome& run) const {
-  return run.violation.has_value() && SignatureOf(*run.violation) == SignatureOf(violation());
+ScenarioResult Shrinker::Accept(const Scenario& variant, const Violation& like,
+                                const std::function<ScenarioResult()>& run) {
+  if (!guard_->Admits(variant)) return {};
+  ScenarioResult result = run();
+  if (!FailsAlike(result.run, like) || !guard_->KeepsPromise(variant)) return {};
+  if (limits_.is_old && limits_.is_old(variant, *result.run.violation)) return {};
+  return result;
+}
+
+ScenarioResult Shrinker::JudgeLike(const Scenario& variant, const Violation& like) {
+  ScenarioResult result = Accept(variant, like, [&] { return RunVariant(variant, max_steps_); });
+  if (IsAlike(result.run) && result.stuck.empty()) NoteFailing(variant, result.run);
+  return result;
 }
 
 ScenarioResult Shrinker::Judge(const Scenario& variant) {
-  if (!guard_->Admits(variant)) return {};
-  ScenarioResult result = RunVariant(variant, max_steps_);
-  // With a short liveness bound, a storm shows as another violation.
-  if (!IsAlike(result.run)) return result;
-  if (!guard_->KeepsPromise(variant)) return {};
-  if (limits_.is_old && limits_.is_old(variant, *result.run.violation)) return {};
-  if (result.stuck.empty()) NoteFailing(variant, result.run);
-  return result;
+  return JudgeLike(variant, violation());
 }
 
 // --- Handing over --------------------------------------------------------------------------------
@@ -164,14 +167,12 @@ void Shrinker::ConfirmShortest() {
   if (!unconfirmed_.has_value() || budget_.Spent() < next_confirmation_) return;
   const Scenario variant = *std::exchange(unconfirmed_, std::nullopt);
   const std::uint64_t events = budget_.WithoutCounting([&] {
-    if (!guard_->Admits(variant)) return;
     RunOutputs outputs;
     outputs.until_step = max_steps_;
-    const auto result = RunInFull(variant, outputs);
-    if (!result.ok() || !IsAlike(result->run) || !result->stuck.empty()) return;
-    if (!guard_->KeepsPromise(variant)) return;
-    if (limits_.is_old && limits_.is_old(variant, *result->run.violation)) return;
-    HandOver(variant, result->run);
+    const ScenarioResult result = Accept(variant, violation(), [&] {
+      return RunInFull(variant, outputs).value_or(ScenarioResult());
+    });
+    if (result.run.violation.has_value() && result.stuck.empty()) HandOver(variant, result.run);
   });
   constexpr std::uint64_t kSpacing = 5;
   const std::uint64_t weight = violation().invariant == kHangName ? kStepTimeoutDivisor : 1;
@@ -189,15 +190,22 @@ void Shrinker::HandOver(Scenario scenario, const RunOutcome& run) {
   // Without the keys of a finding, it would pass after any edit, and a corpus would drop it.
   MarkAsFinding(protocol_, run, guard_->MaxJump(scenario), is_beyond_fault_model_,
                 report.test.emplace(scenario));
-  report.shrunk = {std::move(scenario), budget_.runs};
-  report.seconds = budget_.elapsed();
-  report.cut_short = report.interrupted = true;
-  report.signature = SignatureOf(violation());
+  report.shrunk = {std::move(scenario)};
   report.violation = *run.violation;
   report.steps = run.steps;
   report.is_small_plan = is_small_plan_;
-  report.before = original_run_;
+  AddTotals(report);
+  report.cut_short = report.interrupted = true;
   limits_.on_improvement(report);
+}
+
+void Shrinker::AddTotals(ShrinkReport& report) const {
+  report.before = original_run_;
+  report.actions_before = budget_.actions_before();
+  report.runs = budget_.runs;
+  report.seconds = budget_.elapsed();
+  report.cut_short = budget_.cut_short;
+  report.interrupted = budget_.cut_short && budget_.IsInterrupted();
 }
 
 // --- Keeping the best ----------------------------------------------------------------------------
@@ -236,7 +244,9 @@ bool Shrinker::Offer(Shrunk candidate) {
 
 void Shrinker::OfferForm(Shrunk candidate) {
   Measured measured = Measure(std::move(candidate));
-  if (measured.cost.actions < best_.cost.actions && measured.cost.Total() <= best_.cost.Total())
+  if (measured.cost.size.actions < best_.cost.size.actions &&
+      measured.cost.Total() <= best_.cost.Total() &&
+      measured.cost.needs_permanent_fault <= best_.cost.needs_permanent_fault)
     best_ = std::move(measured);
 }
 
@@ -259,15 +269,15 @@ void Shrinker::Improve(const Shrunk& from) {
 bool Shrinker::Rewrite(Scenario variant) {
   if (variant == best().scenario || !Fails(variant)) return false;
   const bool is_timed = !variant.manual_timers || best_timed().scenario == best().scenario;
-  best_ = Measure({std::move(variant), best().runs, best().finished});
+  best_ = Measure({std::move(variant), best().finished});
   if (is_timed) best_timed_ = best_;
   return true;
 }
 
 void Shrinker::Edit(const std::function<Scenario(Scenario)>& edit) {
-  if (const auto quick = Impatient(best().scenario); quick.has_value() && Fails(*quick)) {
-    const Scenario edited = edit(*quick);
-    if (edited == *quick || Rewrite(Patient(edited))) return;
+  if (const auto quick = Impatient(best().scenario); quick.has_value() && Fails(quick->scenario)) {
+    const Scenario edited = edit(quick->scenario);
+    if (edited == quick->scenario || Rewrite(Patient(edited))) return;
   }
   Rewrite(edit(best().scenario));
 }
@@ -285,23 +295,23 @@ bool Shrinker::TrySmallPlan(const Scenario& plan) {
 ScenarioResult Shrinker::RunVariant(const Scenario& variant, std::uint64_t max_steps) {
   RunOutputs outputs;
   outputs.until_step = max_steps;
-  auto result = RunWith(executor_, variant, outputs).value_or(ScenarioResult());
+  auto result = RunWith(variants_, variant, outputs).value_or(ScenarioResult());
   budget_.NoteScenario(variant);
   return result;
 }
 
 absl::StatusOr<ScenarioResult> Shrinker::RunInFull(const Scenario& variant,
                                                    const RunOutputs& outputs) {
-  return RunWith(RunExecutor(limits_.children), variant, outputs);
+  return RunWith(runner_, variant, outputs);
 }
 
-absl::StatusOr<ScenarioResult> Shrinker::RunWith(const RunExecutor& executor,
-                                                 const Scenario& variant,
+absl::StatusOr<ScenarioResult> Shrinker::RunWith(const Runner& runner, const Scenario& variant,
                                                  const RunOutputs& outputs) {
-  const auto run = [&] { return executor.RunScenario(protocol_, variant, outputs); };
-  if (executor.in_process()) {
+  const auto run = [&] { return runner.RunScenario(protocol_, variant, outputs); };
+  if (runner.in_process()) {
     if (!protocol_.shares_starts()) return run();
-    return ReadResult<ScenarioResult>(KeepingStart(variant, [&] { return ResultText(run()); }));
+    return ReadResult<ScenarioResult>(
+        runner.KeepingStart(protocol_, variant, [&] { return ResultText(run()); }));
   }
   // A child that dies does not tell which steps were idle, nor the names of its nodes.
   absl::StatusOr<ScenarioResult> result = ScenarioResult();
@@ -315,8 +325,8 @@ absl::StatusOr<ScenarioResult> Shrinker::RunWith(const RunExecutor& executor,
 
 bool Shrinker::Inspect(const std::function<void()>& make_run) {
   if (!inspects_) return false;
-  const std::optional<Death> death = executor_.CallHere(make_run);
-  if (!executor_.in_process())
+  const std::optional<Death> death = variants_.CallHere(make_run);
+  if (!variants_.in_process())
     budget_.NoteRunInChild(death.has_value() ? death->AsOutcome() : RunOutcome());
   return !death.has_value();
 }
@@ -329,22 +339,18 @@ scenario::Scenario Shrinker::Derived(
   return derived;
 }
 
-std::string Shrinker::KeepingStart(const Scenario& variant,
-                                   const std::function<std::string()>& call) const {
-  return executor_.in_process() ? CallKeepingStart(protocol_, variant, call) : call();
-}
-
 // --- Reducing ------------------------------------------------------------------------------------
 
 // A run that violates liveness spends nearly all of its steps waiting for the liveness bound.
 // Variants use a fraction of the bound. The result must still fail with the whole bound.
-std::optional<scenario::Scenario> Shrinker::Impatient(const Scenario& from) {
+std::optional<Shrinker::Quick> Shrinker::Impatient(const Scenario& from) {
   if (!waits() || has_short_bound_ || budget_.IsStopped()) return std::nullopt;
   Scenario quick = from;
   quick.liveness_bound = ShortBound(from.liveness_bound);
-  const auto its = Judge(quick).run.violation;
+  // With a short bound, a storm shows as a violation of liveness.
+  auto its = RunVariant(quick, max_steps_).run.violation;
   if (!its.has_value() || !IsOfLiveness(its->invariant)) return std::nullopt;
-  return quick;
+  return Quick{std::move(quick), *std::move(its)};
 }
 
 scenario::Scenario Shrinker::Patient(Scenario variant) const {
@@ -374,22 +380,24 @@ std::optional<Shrunk> Shrinker::ReduceStorm(const Scenario& from) {
 
 Shrunk Shrinker::Reduce(const Scenario& from) {
   if (violation().invariant == kStormName && budget_.IsOver()) return {from};
-  const Judgement judge = [this](const Scenario& variant) { return Judge(variant); };
+
   if (const auto quick = Impatient(from)) {
-    Shrunk shrunk = ReduceWith(*quick, judge);
+    Shrunk shrunk = ReduceWith(quick->scenario, [&](const Scenario& variant) {
+      return JudgeLike(variant, quick->violation);
+    });
     shrunk.scenario = Patient(std::move(shrunk.scenario));
     if (Fails(shrunk.scenario)) return shrunk;
   }
   if (violation().invariant == kStormName) {
     if (auto shrunk = ReduceStorm(from)) return *std::move(shrunk);
   }
-  return ReduceWith(from, judge);
+  return ReduceWith(from, [this](const Scenario& variant) { return Judge(variant); });
 }
 
-Shrunk Shrinker::ReduceWith(const Scenario& from, const Judgement& judge) {
+Shrunk Shrinker::ReduceWith(const Scenario& from, const internal::Judge& judge) {
   bool has_stalled = false;
   std::size_t actions = CountActions(from);
-  ShrinkOptions options;
+  ReduceOptions options;
   options.stop = [&] { return budget_.IsOver() || (has_stalled = budget_.IsStalled(actions)); };
   options.coarse = plan_.coarse;
   const auto judge_with_progress = [&](const Scenario& variant) {
@@ -403,14 +411,14 @@ Shrunk Shrinker::ReduceWith(const Scenario& from, const Judgement& judge) {
     return result;
   };
   budget_.NoteProgress();
-  Shrunk shrunk = Shrink(from, judge_with_progress, options);
+  Shrunk shrunk = ReduceSteps(from, judge_with_progress, options);
   shrunk.finished |= has_stalled;
   return shrunk;
 }
 
 std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_thorough) {
   if (budget_.IsOver() || !guard_->AdmitsScheduleOf(from)) return std::nullopt;
-  const std::optional<Scenario> quick = Impatient(from);
+  const std::optional<Quick> quick = Impatient(from);
   if (violation().invariant == kStormName && !quick.has_value()) return std::nullopt;  // endless
   ScheduleOptions options;
   options.stop = [this] {
@@ -423,7 +431,8 @@ std::optional<Shrunk> Shrinker::ReduceAsSchedule(const Scenario& from, bool is_t
     options.on_shorter = [this](Scenario schedule) { NoteUnconfirmed(std::move(schedule)); };
   options.is_thorough = is_thorough;
   options.refuses = limits_.is_old;
-  auto schedule = GuardedSchedule(protocol_, quick.value_or(from), *guard_, options);
+  auto schedule =
+      GuardedSchedule(protocol_, quick.has_value() ? quick->scenario : from, *guard_, options);
   if (schedule.has_value() && quick.has_value()) schedule = Patient(*schedule);
   if (!schedule.has_value() || !Fails(*schedule)) return std::nullopt;
   return is_thorough || waits() ? Reduce(*schedule) : Shrunk{*std::move(schedule)};

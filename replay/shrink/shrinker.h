@@ -4,60 +4,20 @@
 #ifndef STAMPEDE_REPLAY_SHRINK_SHRINKER_H_
 #define STAMPEDE_REPLAY_SHRINK_SHRINKER_H_
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <span>
 #include <string>
 
-#include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/process/runner.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/budget.h"
 #include "stampede/replay/shrink/cost.h"
+#include "stampede/replay/shrink/plans.h"
+#include "stampede/replay/shrink/shrink.h"
 
 namespace stampede::internal {
-
-class Shrinker;
-
-struct ShrinkPass {
-  enum Needs : std::uint8_t {
-    kOutcomes,
-    kInspection,  // it looks into runs, so it is skipped where Shrinker::Inspect() cannot work
-  };
-  void (*run)(Shrinker& shrinker);
-  Needs needs;
-  double share;  // of the limits, which may be used up by the end of this pass
-};
-
-// How an adapter's findings are shrunk: see ProtocolDriver::shrink_plan().
-struct ShrinkPlan {
-  std::span<const ShrinkPass> passes;
-  std::uint64_t events;                   // the default limit
-  std::uint64_t events_of_start = 100;    // what the start of a run costs
-  std::uint64_t events_of_child = 1'000;  // what a process for one run costs besides
-  // Variants wait for only this fraction of the liveness bound.
-  std::int64_t liveness_divisor = 15;
-  std::chrono::milliseconds min_step_timeout{100};  // for the variants of a hang
-  std::optional<Duration> coarse = {};              // see ShrinkOptions
-};
-
-// These are in shrink_passes.cc.
-ShrinkPlan ShrinkPlanOf(const ProtocolDriver& protocol);
-void ReplaceDropsWithCuts(Shrinker& shrinker);
-void ReplaceEndsWithDurations(Shrinker& shrinker);
-void TakeOutExam(Shrinker& shrinker);
-void RestoreExam(Shrinker& shrinker);
-void RemoveLiars(Shrinker& shrinker);
-void SketchSchedule(Shrinker& shrinker);
-void FinishBest(Shrinker& shrinker);
-void FinishWhileItSucceeds(Shrinker& shrinker);
-void AddMargins(Shrinker& shrinker);
-// Only this pass can tell that the result is `finished`. No later one may change the steps.
-void TryEveryRemoval(Shrinker& shrinker);
-// A form of `from` that fails alike, and has times in place of counts of messages and timers.
-std::optional<scenario::Scenario> Retimed(Shrinker& shrinker, const scenario::Scenario& from,
-                                          std::uint64_t salts);
 
 // A storm is reported after some 300,000 steps, and at least 100 times those before healing. A run
 // like it that is still going after this fraction of them will most likely become one.
@@ -73,16 +33,17 @@ class Shrinker {
  public:
   using Scenario = scenario::Scenario;
 
-  // Only with `inspects` does it make runs in this process although ShrinkLimits::children is set.
-  // REQUIRES: the arguments outlive this.
+  // Only with `inspects` does it make runs in this process although `runner` has children.
+  // REQUIRES: the references outlive this.
   Shrinker(const ShrinkLimits& limits, const ProtocolDriver& protocol, const ShrinkPlan& plan,
-           ShrinkBudget& budget, bool inspects = false)
+           ShrinkBudget& budget, const Runner& runner, bool inspects = false)
       : limits_(limits),
         protocol_(protocol),
         plan_(plan),
         budget_(budget),
-        executor_(limits.children),
-        inspects_(inspects || executor_.in_process()) {}
+        runner_(runner),
+        variants_(runner),
+        inspects_(inspects || runner.in_process()) {}
   Shrinker(const Shrinker&) = delete;
 
   // Runs the scenario. Fails if it violates nothing.
@@ -92,13 +53,14 @@ class Shrinker {
   // the result if it is the same failure. Returns whether the best has fewer lines now.
   bool ShrinkAnother(Scenario other, std::span<const ShrinkPass> passes);
 
-  // The judge. Its result is empty if the variant cannot run, or if the guard refuses it.
+  // The judge. Its result is empty unless the guard admits the variant, the run FailsAlike(), and
+  // no baseline fails it too.
   ScenarioResult Judge(const Scenario& variant);
-  bool Fails(const Scenario& variant) { return IsAlike(Judge(variant).run); }
+  bool Fails(const Scenario& variant) { return Judge(variant).run.violation.has_value(); }
   bool FailsUnguarded(const Scenario& variant) {
     return IsAlike(RunVariant(variant, max_steps_).run);
   }
-  bool IsAlike(const RunOutcome& run) const;
+  bool IsAlike(const RunOutcome& run) const { return FailsAlike(run, violation()); }
 
   // Keeps the candidate if it costs no more than the best, and returns whether it has fewer lines.
   // REQUIRES: it Fails().
@@ -131,10 +93,11 @@ class Shrinker {
   // inspected, the scenario itself.
   Scenario Derived(const Scenario& from,
                    const std::function<Scenario(const ProtocolDriver&, const Scenario&)>& derive);
-  // Calls `call`, which makes one run of `variant`, so that a shared start is kept.
-  std::string KeepingStart(const Scenario& variant, const std::function<std::string()>& call) const;
   // With the full step timeout, and without a limit of steps.
   absl::StatusOr<ScenarioResult> RunInFull(const Scenario& variant, const RunOutputs& outputs = {});
+
+  // Fills in what shrinking has begun with, and what it has used so far.
+  void AddTotals(ShrinkReport& report) const;
 
   const Scenario& original() const { return original_; }  // with all its faults as steps
   const RunOutcome& original_run() const { return original_run_; }
@@ -153,15 +116,24 @@ class Shrinker {
   const ShrinkGuard& guard() const { return *guard_; }
   const ShrinkLimits& limits() const { return limits_; }
   const ProtocolDriver& protocol() const { return protocol_; }
+  const Runner& runner() const { return runner_; }
   ShrinkBudget& budget() { return budget_; }
 
  private:
-  using Judgement = std::function<ScenarioResult(const Scenario&)>;
+  // A variant with a short liveness bound, and the violation that it has with that bound.
+  struct Quick {
+    Scenario scenario;
+    Violation violation;
+  };
   struct Measured {
     Shrunk shrunk;
     ReadingCost cost;
   };
 
+  // `run` makes the run of the variant.
+  ScenarioResult Accept(const Scenario& variant, const Violation& like,
+                        const std::function<ScenarioResult()>& run);
+  ScenarioResult JudgeLike(const Scenario& variant, const Violation& like);
   void NoteFailing(const Scenario& variant, const RunOutcome& run);
   void NoteUnconfirmed(Scenario variant);
   void ConfirmShortest();
@@ -170,19 +142,20 @@ class Shrinker {
   bool Keep(Measured candidate);
   bool OfferOther(Shrunk other);
   Scenario WithAllAsSteps(const Scenario& scenario);
-  std::optional<Scenario> Impatient(const Scenario& from);
+  std::optional<Quick> Impatient(const Scenario& from);
   Scenario Patient(Scenario variant) const;
   std::optional<Shrunk> ReduceStorm(const Scenario& from);
-  Shrunk ReduceWith(const Scenario& from, const Judgement& judge);
+  Shrunk ReduceWith(const Scenario& from, const internal::Judge& judge);
   ScenarioResult RunVariant(const Scenario& variant, std::uint64_t max_steps);
-  absl::StatusOr<ScenarioResult> RunWith(const RunExecutor& executor, const Scenario& variant,
+  absl::StatusOr<ScenarioResult> RunWith(const Runner& runner, const Scenario& variant,
                                          const RunOutputs& outputs);
 
   const ShrinkLimits& limits_;
   const ProtocolDriver& protocol_;
   const ShrinkPlan& plan_;
   ShrinkBudget& budget_;
-  RunExecutor executor_;
+  const Runner runner_;
+  Runner variants_;  // the same, with a shorter step timeout for the variants of a hang
   const bool inspects_;
 
   Scenario original_;

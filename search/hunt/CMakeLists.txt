@@ -11,10 +11,10 @@ configure_file(runs/shipped_profiles.cc.in ${CMAKE_CURRENT_BINARY_DIR}/shipped_p
 
 stampede_library(hunt
   HEADERS
-    executor.h finding_groups.h baseline/baseline_hunt.h baseline/build_pair.h baseline/build_process.h
-    baseline/checkouts.h baseline/comparison.h baseline/failure_rates.h baseline/old_failures.h files/figures.h
-    files/files.h files/folder_lock.h files/folders.h files/json_text.h files/junit.h files/output_file.h
-    files/text_style.h findings/assumptions.h findings/finding_page.h findings/finding_report.h
+    finding_groups.h baseline/baseline_hunt.h baseline/build_pair.h baseline/build_process.h baseline/checkouts.h
+    baseline/comparison.h baseline/failure_rates.h baseline/old_failures.h files/figures.h files/files.h
+    files/folder_lock.h files/json_text.h files/junit.h files/output_file.h files/report_folder.h files/text_style.h
+    findings/assumptions.h findings/explain_run.h findings/finding_page.h findings/finding_report.h
     findings/history_page.h findings/ineffective_steps.h findings/last_events.h findings/overview.h
     findings/scenario_files.h findings/shrink_within.h findings/without_defect.h folder/corpus.h
     folder/hunt_description.h folder/hunt_folder.h folder/hunt_page.h folder/hunt_recorder.h folder/hunt_records.h
@@ -24,18 +24,18 @@ stampede_library(hunt
     runs/run_ranges.h runs/second_opinion.h runs/second_process.h scoreboard/scoreboard.h
     scoreboard/scoreboard_comparison.h scoreboard/scoreboard_file.h scoreboard/scoreboard_hunts.h
   SOURCES
-    executor.cc finding_groups.cc baseline/baseline_hunt.cc baseline/build_pair.cc baseline/build_process.cc
-    baseline/checkouts.cc baseline/comparison.cc baseline/failure_rates.cc baseline/old_failures.cc files/figures.cc
-    files/files.cc files/folder_lock.cc files/folders.cc files/junit.cc files/output_file.cc findings/assumptions.cc
-    findings/finding_page.cc findings/finding_report.cc findings/finding_text.cc findings/history_page.cc
-    findings/ineffective_steps.cc findings/overview.cc findings/scenario_files.cc findings/shrink_within.cc
-    findings/without_defect.cc folder/corpus.cc folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc
-    folder/hunt_recorder.cc folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc
-    folder/resume.cc folder/summary.cc folder/upgrade.cc internal/evidence.cc internal/sabotage_audit.cc
-    internal/summary_formats.cc runs/demands.cc runs/determinism.cc runs/hunt.cc runs/hunt_job.cc runs/hunt_summary.cc
-    runs/idle_choices.cc runs/process_hunt.cc runs/profiles.cc runs/run_ranges.cc runs/second_opinion.cc
-    runs/second_process.cc scoreboard/scoreboard.cc scoreboard/scoreboard_hunts.cc
-    ${CMAKE_CURRENT_BINARY_DIR}/shipped_profiles.cc
+    finding_groups.cc baseline/baseline_hunt.cc baseline/build_pair.cc baseline/build_process.cc baseline/checkouts.cc
+    baseline/comparison.cc baseline/failure_rates.cc baseline/old_failures.cc files/figures.cc files/files.cc
+    files/folder_lock.cc files/junit.cc files/output_file.cc files/report_folder.cc findings/assumptions.cc
+    findings/explain_run.cc findings/finding_page.cc findings/finding_report.cc findings/finding_text.cc
+    findings/history_page.cc findings/ineffective_steps.cc findings/overview.cc findings/report_finding.cc
+    findings/scenario_files.cc findings/shrink_within.cc findings/without_defect.cc folder/corpus.cc
+    folder/hunt_description.cc folder/hunt_folder.cc folder/hunt_page.cc folder/hunt_recorder.cc
+    folder/hunt_records.cc folder/hunt_state.cc folder/merge.cc folder/protocol_outline.cc folder/resume.cc
+    folder/summary.cc folder/upgrade.cc internal/evidence.cc internal/sabotage_audit.cc internal/summary_formats.cc
+    runs/demands.cc runs/determinism.cc runs/hunt.cc runs/hunt_job.cc runs/hunt_summary.cc runs/idle_choices.cc
+    runs/process_hunt.cc runs/profiles.cc runs/run_ranges.cc runs/second_opinion.cc runs/second_process.cc
+    scoreboard/scoreboard.cc scoreboard/scoreboard_hunts.cc ${CMAKE_CURRENT_BINARY_DIR}/shipped_profiles.cc
   DEPENDS
     stampede::histories stampede::report Threads::Threads
   PRIVATE_DEPENDS

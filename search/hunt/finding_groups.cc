@@ -8,8 +8,7 @@
 
 namespace stampede {
 
-FindingGroups::FindingGroups(Setup setup)
-    : setup_(std::move(setup)), executor_(setup_.limits, setup_.in_process) {
+FindingGroups::FindingGroups(Setup setup) : setup_(std::move(setup)) {
   if (setup_.folder == nullptr) return;
   for (const auto& [finished, report] : setup_.folder->before().stories) {
     Group& group = groups_[finished.id] = {finished.id, report};
@@ -31,7 +30,8 @@ FindingReportOptions FindingGroups::OptionsFor(const Finding& finding) const {
 }
 
 void FindingGroups::OnFinding(const Finding& finding) {
-  if (setup_.folder == nullptr || executor_.in_process() || reported_.contains(finding.run)) return;
+  if (setup_.folder == nullptr || setup_.runner.in_process() || reported_.contains(finding.run))
+    return;
   if (begun_.insert(SignatureOf(*finding.outcome.violation)).second) waiting_.push_back(finding);
 }
 
@@ -46,10 +46,10 @@ void FindingGroups::Tick() {
       [this, options](int out) {
         constexpr int kLowest = 19;
         if (nice(kLowest) < 0) return;  // at normal priority it would slow the hunt
-        WriteToPipe(out, ReportInThisChild(*current_, *setup_.driver, *setup_.runs, options,
-                                           setup_.limits));
+        WriteToPipe(out, internal::ResultText(
+                             ReportFinding(*current_, *setup_.runs, options, setup_.runner)));
       },
-      setup_.limits, ChildProcess::StandardError::kKept);
+      *setup_.runner.children(), ChildProcess::StandardError::kKept);
   if (child.ok()) child_ = *std::move(child);
 }
 
@@ -58,7 +58,7 @@ bool FindingGroups::IsReporting() {
   if (child_->Watch()) return true;
   // If the report failed, Finish() tries again or gives the error.
   const auto ended = std::move(child_);
-  auto report = ReadReport(ended->TakeOutput());
+  auto report = internal::ReadResult<FindingReport>(ended->TakeOutput());
   if (!ended->death().has_value() && report.ok()) Keep(*std::move(report));
   return false;
 }
@@ -96,9 +96,8 @@ absl::StatusOr<FindingReport> FindingGroups::Report(const Finding& finding,
   // `timeout` and schedulers kill a process that does not exit soon, so begin no further run.
   if (stop.load() && options.handover != nullptr) return ReportOfInterrupted(*options.handover);
   if (stop.load()) return absl::CancelledError("interrupted");
-  CallOptions call;
-  call.stop = [&stop] { return stop.load(); };
-  return executor_.Report(finding, *setup_.driver, *setup_.runs, options, call);
+  return ReportFinding(finding, *setup_.runs, options, setup_.runner,
+                       [&stop] { return stop.load(); });
 }
 
 // Whether the finding may come from another build, in which its run seed may mean another run.

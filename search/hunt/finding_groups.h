@@ -13,12 +13,12 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "stampede/hunt/executor.h"
 #include "stampede/hunt/findings/finding_report.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede {
 
@@ -27,20 +27,19 @@ namespace stampede {
 class FindingGroups {
  public:
   struct Setup {
-    const ProtocolDriver* driver = nullptr;
     const SeededRuns* runs = nullptr;
     FindingReportOptions options;
-    ChildLimits limits;
+    Runner runner;
     // Stores the reports; may be null. If set, `options` must have a recorded_command.
     HuntFolder* folder = nullptr;
-    bool in_process = false;
+
     std::size_t most = ~std::size_t{0};  // the maximum number of signatures to report
   };
   // Everything that `setup` points to must outlive this object.
   explicit FindingGroups(Setup setup);
 
   // During the hunt, a child process of the lowest priority reports findings in the background, so
-  // that a killed hunt leaves reports too. Does nothing with `in_process` or without a folder.
+  // that a killed hunt leaves reports too. Does nothing without children or without a folder.
   void OnFinding(const Finding& finding);
   void Tick();  // starts the next background report; does not block
 
@@ -76,7 +75,7 @@ class FindingGroups {
   void PutIntoGroup(FindingReport report);
 
   const Setup setup_;
-  const Executor executor_;
+
   // State of the background reporting.
   std::set<std::string> begun_;  // signatures of violations
   std::deque<Finding> waiting_;

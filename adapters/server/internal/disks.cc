@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "stampede/core/process/folders.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/wire.h"
 #include "stampede/node/internal/hello.h"

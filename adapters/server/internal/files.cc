@@ -12,9 +12,7 @@ namespace stampede::internal {
 namespace {
 
 absl::Status Cannot(std::string_view verb, const std::string& path) {
-  const auto code = errno == ENOENT   ? absl::StatusCode::kNotFound
-                    : errno == EACCES ? absl::StatusCode::kPermissionDenied
-                                      : absl::StatusCode::kInternal;
+  const auto code = errno == ENOENT ? absl::StatusCode::kNotFound : absl::StatusCode::kInternal;
   return SystemError(std::string("cannot ").append(verb) + " " + path, code);
 }
 
@@ -55,8 +53,6 @@ absl::Status PosixFile::SyncData() {
 
 absl::Status PosixFile::SyncAll() {
   const int result = Uninterrupted([this] { return ::fsync(file_.get()); });
-  if (result != 0 && (errno == EINVAL || errno == EROFS || errno == ENOTSUP))
-    return SystemError("cannot sync " + path_, absl::StatusCode::kUnimplemented);
   return result == 0 ? absl::OkStatus() : Cannot("sync", path_);
 }
 
@@ -70,28 +66,6 @@ absl::StatusOr<bool> PosixFile::Lock() {
   if (::flock(file_.get(), LOCK_EX | LOCK_NB) == 0) return true;
   if (errno == EWOULDBLOCK) return false;
   return Cannot("lock", path_);
-}
-
-absl::Status MakeFolders(const std::string& path) {
-  for (std::size_t end = 0; end != std::string::npos;) {
-    end = path.find('/', end + 1);
-    const std::string folder = path.substr(0, end);
-    if (::mkdir(folder.c_str(), 0777) != 0 && errno != EEXIST) return Cannot("make", folder);
-  }
-  return absl::OkStatus();
-}
-
-absl::Status SyncFoldersAbove(const std::string& path) {
-  std::string folder = path.starts_with('/') ? "/" : ".";
-  for (std::size_t end = 0; end != std::string::npos; folder = path.substr(0, end)) {
-    auto file = PosixFile::Open(folder, O_RDONLY | O_DIRECTORY);
-    // We have made no folder that we may not read, or on a file system that cannot sync one.
-    const absl::Status status = file.ok() ? file->SyncAll() : file.status();
-    if (!status.ok() && !absl::IsPermissionDenied(status) && !absl::IsUnimplemented(status))
-      return status;
-    end = path.find('/', end + 1);
-  }
-  return absl::OkStatus();
 }
 
 std::uint64_t SizeOfFile(const std::string& path) {

@@ -20,7 +20,7 @@ class PosixFile {
   absl::StatusOr<std::string> ReadAll();
   absl::Status WriteAt(std::uint64_t place, std::string_view bytes);
   absl::Status SyncData();
-  // An UnimplementedError if the file system cannot do that.
+
   absl::Status SyncAll();
   absl::Status RenameTo(const std::string& path);
   // Until the file is closed. False if somebody else has the lock.
@@ -31,10 +31,6 @@ class PosixFile {
   std::string path_;
 };
 
-// As mkdir -p.
-absl::Status MakeFolders(const std::string& path);
-// Makes the entries durable that lead to `path`.
-absl::Status SyncFoldersAbove(const std::string& path);
 // 0 if there is no such file.
 std::uint64_t SizeOfFile(const std::string& path);
 

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <utility>
 
+#include "stampede/core/process/folders.h"
 #include "stampede/core/wire/frame.h"
 
 namespace stampede::internal {
@@ -60,7 +61,7 @@ absl::StatusOr<std::vector<std::string_view>> ParseLog(std::string_view bytes) {
 }
 
 absl::StatusOr<std::string> LogFile::Open() {
-  if (auto status = MakeFolders(options_.data); !status.ok()) return status;
+  if (auto status = MakeFolder(options_.data); !status.ok()) return status;
   auto folder = PosixFile::Open(options_.data, O_RDONLY | O_DIRECTORY);
   if (!folder.ok()) return folder.status();
   folder_ = *std::move(folder);

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/wire/frame.h"
 #include "stampede/core/wire/wire.h"
 
@@ -38,7 +39,7 @@ std::string PathOfRecord(const std::string& folder, const Incarnation& process,
 }  // namespace
 
 absl::Status Recorder::Open(const ServerOptions& options, const RecordHead& head) {
-  if (auto status = MakeFolders(options.record); !status.ok()) return status;
+  if (auto status = MakeFolder(options.record); !status.ok()) return status;
   room_ = options.record_limit;
   for (std::uint32_t number = head.process.number; number-- > 0;) {
     const std::uint64_t size = SizeOfFile(PathOfRecord(options.record, head.process, number));

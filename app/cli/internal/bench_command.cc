@@ -435,7 +435,7 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
   ScoreboardPlan& plan = measurement.plan;
   plan = options.plan;
   plan.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
-  plan.in_process = options.children.executor().in_process();
+  plan.in_process = options.children.runner().in_process();
   plan.limits = options.children.limits();
   Scoreboard& board = measurement.board;
   board.protocol = std::string((*protocol)->name());
@@ -460,12 +460,12 @@ absl::StatusOr<Measurement> PrepareHunts(BenchOptions& options) {
 
 // A hunt whose finding does not need its defect has not found that defect.
 void DropFindingsOfOtherBugs(const ScoreboardPlan& plan, std::vector<DefectHunts>& defects) {
-  const RunExecutor executor(plan.limits, plan.in_process);
+  const Runner runner = Runner::For(plan.limits, plan.in_process);
   for (std::size_t i = 0; i < defects.size(); ++i) {
     for (HuntSample& hunt : defects[i].hunts) {
       if (!hunt.found()) continue;
       const std::string text = internal::SayIfDefectIsNeedless(*plan.defects[i].runs, hunt.run_seed,
-                                                               hunt.invariant, executor);
+                                                               hunt.invariant, runner);
       if (text.empty()) continue;
       LogError(text);
       hunt.invariant.clear();

@@ -214,7 +214,7 @@ int Debug(const DebugOptions& options) {
     if (!script.ok()) return RefuseInput(script.status());
     input.script = LinesOf(*script);
   }
-  if (!options.children.executor().in_process()) return ServeInChildren(input);
+  if (!options.children.runner().in_process()) return ServeInChildren(input);
   return ServeDebugger(input, {}, [](const std::string&) {});
 }
 

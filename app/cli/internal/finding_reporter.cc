@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/folder/hunt_folder.h"
 
 namespace stampede {
@@ -66,10 +66,8 @@ absl::StatusOr<FindingReport> FindingReporter::Report(const Finding& finding,
   FindingReportOptions options = options_;
   options.folder = folder;
   options.file_name = kStoryName;
-  CallOptions call;
-  call.stop = [] { return ListenForInterrupts().load(); };
-  auto report =
-      children_.executor().Report(finding, *chosen_.protocol, *chosen_.runs, options, call);
+  auto report = ReportFinding(finding, *chosen_.runs, options, children_.runner(),
+                              [] { return ListenForInterrupts().load(); });
   ClearProgress();
   if (report.ok()) AddCommands(*report);
   return report;

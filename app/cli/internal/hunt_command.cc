@@ -16,6 +16,7 @@
 #include "stampede/hunt/folder/hunt_folder.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/runs/demands.h"
+#include "stampede/hunt/runs/process_hunt.h"
 #include "stampede/hunt/runs/second_process.h"
 #include "stampede/replay/process/usable_machine.h"
 
@@ -93,7 +94,7 @@ int DryRun(const HuntArguments& options) {
   HuntPlan plan = options.plan;
   plan.time = std::chrono::seconds(2);
   plan.keep_going = true;
-  const auto measured = options.children.executor().Hunt(
+  const auto measured = options.children.runner().Hunt(
       plan, *options.chosen->runs, ListenForInterrupts(), {}, kProgressInterval);
   if (!measured.ok()) return RefuseInput(measured.status());
   if (measured->totals.runs == 0) {
@@ -234,7 +235,7 @@ int RunHunt(const HuntArguments& options) {
     return kDone;
   }
   if (options.sabotage) {
-    return ShowSabotageAudit(*options.chosen, options.plan, options.children.executor(),
+    return ShowSabotageAudit(*options.chosen, options.plan, options.children.runner(),
                              options.format, options.context.program);
   }
   if (options.dry_run) return DryRun(options);

@@ -51,7 +51,7 @@ ChildOptions ChildOptions::For(const std::optional<StoredLimits>& stored) const 
 }
 
 std::optional<internal::ProcessLimits> ChildOptions::enforced() const {
-  if (executor().in_process()) return std::nullopt;
+  if (runner().in_process()) return std::nullopt;
   return internal::ProcessLimitsOf(limits_);
 }
 
@@ -59,27 +59,22 @@ std::string ChildOptions::Arguments() const {
   return internal::AsArguments(internal::ProcessLimitsOf(limits_).chosen);
 }
 
-std::string CallPrinting(const std::function<int()>& body) {
-  std::ostringstream printed;
-  std::streambuf* const before = std::cout.rdbuf(printed.rdbuf());
-  const int exit_code = body();
-  std::cout.rdbuf(before);
-  return std::to_string(exit_code) + "\n" + printed.str();
-}
-
-int PrintCalled(const std::string& text) {
-  const std::size_t line = text.find('\n');
-  std::cout << text.substr(line + 1);
-  return std::stoi(text.substr(0, line));
-}
-
 int ChildOptions::Call(const std::function<int()>& body) const {
-  const Executor runs = executor();
+  const Runner runs = runner();
   if (runs.in_process()) return body();  // prints directly
-  const auto called = runs.Call([&] { return CallPrinting(body); });
+  const auto called = runs.Call([&] {
+    std::ostringstream printed;
+    std::streambuf* const before = std::cout.rdbuf(printed.rdbuf());
+    const int exit_code = body();
+    std::cout.rdbuf(before);
+    return std::to_string(exit_code) + "\n" + printed.str();
+  });
   if (!called.ok()) return ReportFailure(called.status());
   std::cerr << Printable(called->said, IsTerminal(STDERR_FILENO));
-  if (!called->death.has_value()) return PrintCalled(called->value);
+  if (!called->death.has_value()) {
+    std::cout << called->value.substr(called->value.find('\n') + 1);
+    return std::stoi(called->value);
+  }
   return ReportFailure("the run could not be repeated: " + called->death->AsFatalStep(1).summary);
 }
 

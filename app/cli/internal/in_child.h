@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/cli/internal/arguments.h"
-#include "stampede/hunt/executor.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/scenarios/stored_limits.h"
 
 namespace stampede {
@@ -30,8 +30,8 @@ class ChildOptions {
   std::optional<internal::ProcessLimits> enforced() const;
   // The limits that are not the defaults, each after a space, for a command that repeats a run.
   std::string Arguments() const;
-  // An executor with these limits, in this process or in children.
-  Executor executor() const { return Executor::For(limits_, in_process_); }
+  // A runner with these limits, in this process or in children.
+  Runner runner() const { return Runner::For(limits_, in_process_); }
   // Calls `body` and returns its exit code. It runs in this process, or in a child whose output is
   // printed when it finishes. If a step ends the child, `body` is called again without that step,
   // so it must make the same runs each time.
@@ -43,11 +43,6 @@ class ChildOptions {
   std::string memory_;
   ChildLimits limits_;
 };
-
-// For a child process: calls `body` and encodes its exit code and output as text for the parent.
-std::string CallPrinting(const std::function<int()>& body);
-// Prints what CallPrinting() returned in a child, and returns the exit code.
-int PrintCalled(const std::string& text);
 
 }  // namespace stampede
 

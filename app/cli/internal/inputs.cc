@@ -17,7 +17,7 @@ namespace {
 
 // A run that passes has nothing to shrink, and stays a run seed.
 absl::StatusOr<NamedRun> ShrunkRun(NamedRun run, const RunsOptions& options) {
-  const auto made = run.children.executor().MakeRun(*options.chosen->runs, *run.seed);
+  const auto made = run.children.runner().MakeRun(*options.chosen->runs, *run.seed);
   if (!made.ok()) return made.status();
   if (!made->outcome.violation.has_value()) {
     LogInfo("run seed " + run.name +

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "editline/readline.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/process/system_call.h"
 
 namespace stampede {
@@ -70,15 +71,6 @@ int OpenFile(const std::string& file, int flags) {
   if (opened < 0 || (fstat(opened, &about) == 0 && S_ISREG(about.st_mode))) return opened;
   close(opened);
   return -1;
-}
-
-// Uses a single write(), because two prompts may append at the same time.
-// Creates `folder` and its missing parents, accessible only to the user.
-void MakeFolders(const fs::path& folder) {
-  std::error_code error;
-  if (!folder.has_relative_path() || fs::exists(folder, error)) return;
-  MakeFolders(folder.parent_path());
-  mkdir(folder.c_str(), S_IRWXU);
 }
 
 bool IsTyped(std::string_view line) {
@@ -145,7 +137,7 @@ std::vector<std::string> CommandHistory::Read() const {
 void CommandHistory::Add(const std::string& line) const {
   if (file_.empty() || !IsTyped(line)) return;
   std::error_code ignored;
-  MakeFolders(fs::path(file_).parent_path());
+  internal::MakeFolder(fs::path(file_).parent_path(), S_IRWXU).IgnoreError();
   const int file = OpenFile(file_, O_WRONLY | O_APPEND | O_CREAT);
   if (file < 0) return;
   const bool written = internal::WriteAll(file, line + "\n");

@@ -185,7 +185,7 @@ absl::StatusOr<Repeated> Repeat(const HuntSummary& summary, const ChosenRuns& ch
       line.Clear();
       LogInfo("using the hunt's limits:" + children.Arguments());
     }
-    auto made = children.executor().MakeRun(*chosen.runs, finding.run_seed);
+    auto made = children.runner().MakeRun(*chosen.runs, finding.run_seed);
     if (!made.ok()) return made.status();
     ++repeated.runs;
     if (made->outcome.violation.has_value()) {
@@ -229,7 +229,7 @@ absl::StatusOr<StoryResult> RepeatStory(const std::string& file, const ChildOpti
       made->evidence.Add(EvidenceOf(story.Recheck(*made, internal::SearchChoice::Depth::kNear)));
     return StoryResult{made->evidence.violations > 0, made->evidence.caveats};
   };
-  const auto called = children.For((*source)->check().limits).executor().Call([&] {
+  const auto called = children.For((*source)->check().limits).runner().Call([&] {
     return internal::ResultText(repeat());
   });
   if (!called.ok()) return called.status();

@@ -38,7 +38,7 @@ absl::Status CheckScenarioOptions(ScenarioOptions& options) {
   errors.Note(options.children.Parse());
   options.run.jobs = static_cast<unsigned>(options.jobs.value_or(UsableCores()));
   if (internal::NodeIsDebugger()) options.run.jobs = 1;
-  options.run.limits = options.children.limits();
+
   options.run.timeout = errors.Take(ParseSpan(options.timeout), "--timeout");
   errors.Take(internal::ParseSearchChoice(options.trace.search), "--search");
   errors.RefuseIf(options.update && options.trace.runs > 1,
@@ -52,7 +52,7 @@ std::vector<ScenarioFileResult> RunFiles(const std::vector<std::string>& files,
                                          const ScenarioTrace& trace) {
   ScenarioRunOptions run = options.run;
   run.trace = trace;
-  return options.children.executor().RunScenarioFiles(files, protocols, run);
+  return RunScenarioFiles(files, protocols, run, options.children.runner());
 }
 
 // `text` with the line endings and the UTF-8 byte-order mark that the file has.

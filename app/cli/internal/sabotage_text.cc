@@ -43,7 +43,7 @@ Json AuditToJson(const std::vector<SabotageHunt>& hunts, const ChosenRuns& chose
 
 }  // namespace
 
-int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Executor& executor,
+int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Runner& runner,
                       const std::string& format, const Program& program) {
   const Style style = StyleOfOutput();
   const auto show = [&](const SabotageHunt& hunt) {
@@ -60,7 +60,7 @@ int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Exec
     std::cout << ShowStart(plan, *chosen.protocol, chosen.choices)
               << ShowCaveats(internal::CaveatsOf(*chosen.runs), style);
   }
-  const auto hunts = internal::AuditWithSabotage(*chosen.protocol, chosen.choices, plan, executor,
+  const auto hunts = internal::AuditWithSabotage(*chosen.protocol, chosen.choices, plan, runner,
                                                  ListenForInterrupts(), show);
   if (!hunts.ok()) return RefuseInput(hunts.status(), "--sabotage");
   const internal::Verdict verdict = internal::Decide(internal::EvidenceOf(*hunts));

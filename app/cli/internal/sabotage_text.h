@@ -6,13 +6,13 @@
 
 #include "stampede/cli/internal/choices.h"
 #include "stampede/cli/internal/text.h"
-#include "stampede/hunt/executor.h"
 #include "stampede/hunt/runs/hunt.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede {
 
 // `format` is human, json or junit. Returns the exit code.
-int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Executor& executor,
+int ShowSabotageAudit(const ChosenRuns& chosen, const HuntPlan& plan, const Runner& runner,
                       const std::string& format, const Program& program);
 
 }  // namespace stampede

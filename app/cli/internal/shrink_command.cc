@@ -7,10 +7,11 @@
 #include <iostream>
 #include <system_error>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/cli/internal/inputs.h"
 #include "stampede/cli/internal/progress.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/process/handover.h"
@@ -140,7 +141,9 @@ RunChoices ChoicesOf(const NamedRun& run, const internal::RunAsScenario& failing
 struct ShrunkText {
   std::string file;
   std::string summary;
-  STAMPEDE_FIELDS(ShrunkText, file, summary)
+  bool is_as_given = false;
+  bool interrupted = false;
+  STAMPEDE_FIELDS(ShrunkText, file, summary, is_as_given, interrupted)
 };
 
 ShrunkText TextOf(const ShrinkReport& report, const ProtocolDriver& protocol, const NamedRun& run) {
@@ -150,14 +153,15 @@ ShrunkText TextOf(const ShrinkReport& report, const ProtocolDriver& protocol, co
   char summary[200];
   std::snprintf(summary, sizeof(summary), "%zu actions -> %zu in %llu runs, %.2f s%s",
                 report.actions_before, CountActions(report.shrunk.scenario),
-                static_cast<unsigned long long>(report.shrunk.runs), report.seconds.count(),
+                static_cast<unsigned long long>(report.runs), report.seconds.count(),
                 report.interrupted ? "; shrinking was interrupted" : ending);
   const std::string longer = report.steps <= report.before.steps
                                  ? ""
                                  : ". It has fewer actions, but its run has " +
                                        std::to_string(report.steps) + " steps instead of " +
                                        std::to_string(report.before.steps);
-  return {ShrunkFile(report, protocol, run.name), summary + longer};
+  return {ShrunkFile(report, protocol, run.name), summary + longer, /*is_as_given=*/false,
+          report.interrupted};
 }
 
 int WriteShrunk(const ShrunkText& shrunk, const NamedRun& run, const std::string& output,
@@ -171,62 +175,79 @@ int WriteShrunk(const ShrunkText& shrunk, const NamedRun& run, const std::string
   return ExitCodeOf({.violations = 1});
 }
 
-// Shrinks one run and returns an exit code. `variants` executes the candidate runs. `handover` may
-// be null.
-int Shrink(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
-           const Executor& variants, const internal::Handover* handover) {
+// Records the run as a scenario, and shrinks that. `handover` may be null. An AbortedError means
+// that the scenario does not repeat the run, and has been logged.
+absl::StatusOr<ShrunkText> RecordAndShrink(const NamedRun& run, const ShrinkCommandOptions& options,
+                                           const Runner& variants,
+                                           const internal::Handover* handover) {
   const ProtocolDriver& protocol = run.source->protocol();
+  const auto refuse = [](const std::string& where, absl::string_view why) {
+    return absl::InvalidArgumentError(absl::StrCat(where, where.empty() ? "" : ": ", why));
+  };
   const auto failing = internal::AsScenario(*run.source);
-  if (!failing.ok()) return RefuseInput(failing.status(), run.name);
+  if (!failing.ok()) return refuse(run.name, failing.status().message());
   if (!failing->made.remark.empty()) LogInfo(run.name + ": " + failing->made.remark);
   const bool is_finding = options.saves && failing->scenario.finding.has_value();
   if (!failing->stale.empty() && !is_finding)
-    return RefuseInput(absl::InvalidArgumentError("the file is stale. " + failing->stale),
-                       run.name);
+    return refuse(run.name, "the file is stale. " + failing->stale);
   const RunOutcome& recorded = failing->made.outcome;
+  const auto as_given = [&](const char* why) {
+    return ShrunkText{WriteScenario(failing->scenario, protocol.vocabulary(), ""), why,
+                      /*is_as_given=*/true};
+  };
   // Without the write before it, a read that expects its value would fail on correct code too.
-  if (recorded.violation.has_value() && recorded.violation->invariant == kScenarioName) {
-    const ShrunkText whole = {
-        WriteScenario(failing->scenario, protocol.vocabulary(), ""),
-        "the scenario stays whole, because its failed step depends on the others"};
-    if (!options.saves) return WriteShrunk(whole, run, output, options);
-    LogInfo(whole.summary);
-    return SaveTest(failing->scenario, protocol, options);
-  }
+  if (recorded.violation.has_value() && recorded.violation->invariant == kScenarioName)
+    return as_given("the scenario stays whole, because its failed step depends on the others");
+  const auto mismatch_with = [&](const RunOutcome& replayed) {
+    return run.seed.has_value() && recorded.violation.has_value()
+               ? ReplayMismatch(recorded, replayed)
+               : "";
+  };
   ProgressLine line;
   ShrinkLimits limits = ShrinkLimitsOf(options.most_time, line);
   limits.runs = options.shrink_runs.value_or(limits.runs);
-  limits.stop = &ListenForInterrupts();
-  limits.children = variants.children();
   limits.choices = ChoicesOf(run, *failing, options);
   if (run.seed.has_value()) limits.found_by = options.chosen->runs->StrategyOf(*run.seed);
   if (handover != nullptr) {
     limits.on_improvement = [&](const ShrinkReport& so_far) {
-      if (run.seed && recorded.violation && !ReplayMismatch(recorded, so_far.before).empty())
-        return;
+      if (!mismatch_with(so_far.before).empty()) return;
       handover->Offer(CountActions(so_far.shrunk.scenario),
                       internal::ResultText<ShrunkText>(TextOf(so_far, protocol, run)));
     };
   }
-  const auto report = ShrinkWithin(limits, protocol, failing->scenario);
+  const auto report = ShrinkWithin(limits, protocol, failing->scenario, variants);
   line.Clear();
-  const std::string where = options.runs.size() == 1 ? "" : run.name;
-  // Its bug may have been fixed already.
-  if (!report.ok() && is_finding) return SaveTest(failing->scenario, protocol, options);
-  if (run.seed.has_value() && recorded.violation.has_value()) {
-    const std::string mismatch =
-        ReplayMismatch(recorded, report.ok() ? report->before : RunOutcome());
-    if (!mismatch.empty()) LogError(mismatch + ", which `replay --trace` writes");
-    if (!mismatch.empty() && !report.ok()) return ExitCodeOf({.contradictions = 1});
-  }
-  if (!report.ok()) return RefuseInput(report.status(), where);
-  const ShrunkText shrunk = TextOf(*report, protocol, run);
-  if (!options.saves) return WriteShrunk(shrunk, run, output, options);
-  if (report->interrupted && options.children.executor().in_process()) LogInfo(shrunk.summary);
-  const auto test = ParseScenario(shrunk.file, protocol.vocabulary());
-  if (!test.ok()) return RefuseInput(test.status());
-  if (test->finding.has_value()) return SaveTest(*test, protocol, options);
-  return ReportFailure("the shrunk run did not fail again, so no test was saved");
+  if (!report.ok() && is_finding) return as_given("");  // its bug may have been fixed already
+  const std::string mismatch = mismatch_with(report.ok() ? report->before : RunOutcome());
+  if (!mismatch.empty()) LogError(mismatch + ", which `replay --trace` writes");
+  if (report.ok()) return TextOf(*report, protocol, run);
+  if (!mismatch.empty()) return absl::AbortedError(mismatch);
+  return refuse(options.runs.size() == 1 ? "" : run.name, report.status().message());
+}
+
+// If an interrupt ends a child, the result is what it has handed over, or else a CancelledError.
+// With `ends_at_once` false, an interrupt only ends shrinking, and the child finishes its work.
+absl::StatusOr<ShrunkText> ShrinkSupervised(const NamedRun& run,
+                                            const ShrinkCommandOptions& options,
+                                            bool ends_at_once) {
+  const Runner runner = run.children.runner();
+  const std::atomic<bool>& interrupted = ListenForInterrupts();
+  CallOptions call;
+  call.stop = [&] { return ends_at_once && interrupted.load(); };
+  auto fatal = runner.FatalStepsOf([&] { internal::AsScenario(*run.source).IgnoreError(); }, call);
+  if (!fatal.ok()) return fatal.status();
+  call.fatal_steps = *std::move(fatal);
+  call.error = ChildProcess::StandardError::kShared;
+  const internal::Handover handover;
+  auto shrunk = runner.Supervise<ShrunkText>(
+      [&](const Runner& variants) {
+        return RecordAndShrink(run, options, variants, runner.in_process() ? nullptr : &handover);
+      },
+      call);
+  if (!absl::IsCancelled(shrunk.status())) return shrunk;
+  ProgressLine().Clear();
+  const std::optional<std::string> best = handover.Best();
+  return best.has_value() ? internal::ReadResult<ShrunkText>(*best) : shrunk;
 }
 
 // A finding is saved as it was printed, unless the user gives a limit for further shrinking. A run
@@ -239,64 +260,50 @@ bool IsSavedAsItIs(const scenario::Scenario& scenario, const ShrinkCommandOption
          (CountActions(scenario) <= kMaxActionsOfATest || !shrinks_further);
 }
 
-// If an interrupt ends the child, sets `so_far` to what it has handed over. If `so_far` is null,
-// an interrupt only ends shrinking, and the child finishes its work.
-int ShrinkRun(const NamedRun& run, const std::string& output, const ShrinkCommandOptions& options,
-              std::optional<ShrunkText>* so_far) {
+// What a killed child has handed over is not yet a whole test. Making one takes a few more runs,
+// which SIGTERM or another interrupt may cut off.
+absl::StatusOr<ShrunkText> FinishInterrupted(const ShrunkText& so_far, const NamedRun& run,
+                                             const ShrinkCommandOptions& options) {
+  const auto folder = internal::MakeTemporaryFolder();
+  const std::string file = folder.value_or("") + "/story.json";
+  const bool is_kept = folder.ok() && WriteFile(file, so_far.file).ok();
+  LogInfo(so_far.summary + ". Saving the shortest scenario so far" +
+          (is_kept ? ", which is also in " + file : ""));
+  const ProtocolDriver& protocol = run.source->protocol();
+  auto best = ParseScenario(so_far.file, protocol.vocabulary());
+  if (!best.ok()) return best.status();
+  return ShrinkSupervised(
+      {run.name, internal::SourceOfScenario(protocol, *std::move(best)), "", run.children}, options,
+      /*ends_at_once=*/false);
+}
+
+// Returns an exit code.
+int ShrinkAndKeep(const NamedRun& run, const std::string& output,
+                  const ShrinkCommandOptions& options) {
+  const ProtocolDriver& protocol = run.source->protocol();
   if (const scenario::Scenario* written = run.source->scenario()) {
-    const ProtocolDriver& protocol = run.source->protocol();
     // The result would lack the steps with unknown names.
     if (const std::string stale = internal::UnknownNamesOf(protocol, *written); !stale.empty())
       return RefuseInput(absl::InvalidArgumentError("the file is stale. " + stale), run.name);
-    if (so_far != nullptr && IsSavedAsItIs(*written, options))
-      return SaveTest(*written, protocol, options);
+    if (IsSavedAsItIs(*written, options)) return SaveTest(*written, protocol, options);
   }
-  const Executor executor = run.children.executor();
-  if (executor.in_process()) return Shrink(run, output, options, executor, nullptr);
-  const std::atomic<bool>& interrupted = ListenForInterrupts();
-  CallOptions call;
-  call.stop = [&] { return so_far != nullptr && interrupted.load(); };
-  // First find out whether a step of the original run ends its process.
-  auto fatal =
-      executor.FatalStepsOf([&] { internal::AsScenario(*run.source).IgnoreError(); }, call);
-  if (!fatal.ok()) return RefuseInput(fatal.status());
-  call.fatal_steps = *std::move(fatal);
-  call.error = ChildProcess::StandardError::kShared;
-  const internal::Handover handover;
-  const auto shrink = [&](const Executor& variants) {
-    return CallPrinting([&] { return Shrink(run, output, options, variants, &handover); });
-  };
-  const auto called = executor.CallTrying(shrink, call, !call.fatal_steps.empty());
-  if (!called.ok()) return RefuseInput(called.status());
-  if (called->stopped) {
-    ProgressLine().Clear();
-    const auto best = internal::ReadResult<ShrunkText>(handover.Best().value_or(""));
-    if (best.ok()) *so_far = *best;
-    return ExitCodeOf({.interrupted = true});
+  auto shrunk = ShrinkSupervised(run, options, /*ends_at_once=*/true);
+  if (options.saves && shrunk.ok() && shrunk->interrupted && !run.children.runner().in_process()) {
+    shrunk = FinishInterrupted(*shrunk, run, options);
+  } else if (options.saves && shrunk.ok() && (shrunk->interrupted || shrunk->is_as_given) &&
+             !shrunk->summary.empty()) {
+    LogInfo(shrunk->summary);
   }
-  if (!called->death.has_value()) return PrintCalled(called->value);
-  return ReportFailure("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
-}
-
-// After an interrupt, keeps the shortest scenario so far.
-int ShrinkAndKeep(const NamedRun& run, const std::string& output,
-                  const ShrinkCommandOptions& options) {
-  std::optional<ShrunkText> so_far;
-  const int exit_code = ShrinkRun(run, output, options, &so_far);
-  if (!so_far.has_value()) return exit_code;
-  if (!options.saves) return WriteShrunk(*so_far, run, output, options);
-  // Making a test takes a few more runs, which SIGTERM or another interrupt may cut off.
-  const auto folder = internal::MakeTemporaryFolder();
-  const std::string file = folder.value_or("") + "/story.json";
-  const bool is_kept = folder.ok() && WriteFile(file, so_far->file).ok();
-  LogInfo(so_far->summary + ". Saving the shortest scenario so far" +
-          (is_kept ? ", which is also in " + file : ""));
-  const ProtocolDriver& protocol = run.source->protocol();
-  auto best = ParseScenario(so_far->file, protocol.vocabulary());
-  if (!best.ok()) return RefuseInput(best.status());
-  return ShrinkRun(
-      {run.name, internal::SourceOfScenario(protocol, *std::move(best)), "", run.children}, output,
-      options, nullptr);
+  if (absl::IsCancelled(shrunk.status())) return ExitCodeOf({.interrupted = true});
+  if (absl::IsAborted(shrunk.status())) return ExitCodeOf({.contradictions = 1});
+  if (absl::IsDataLoss(shrunk.status()))
+    return ReportFailure(absl::StrCat("cannot shrink the run: ", shrunk.status().message()));
+  if (!shrunk.ok()) return RefuseInput(shrunk.status());
+  if (!options.saves) return WriteShrunk(*shrunk, run, output, options);
+  const auto test = ParseScenario(shrunk->file, protocol.vocabulary());
+  if (!test.ok()) return RefuseInput(test.status());
+  if (shrunk->is_as_given || test->finding.has_value()) return SaveTest(*test, protocol, options);
+  return ReportFailure("the shrunk run did not fail again, so no test was saved");
 }
 
 int ShrinkRuns(const ShrinkCommandOptions& options) {

@@ -9,15 +9,15 @@
 #include "absl/cleanup/cleanup.h"
 #include "stampede/cli/internal/log.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/core/process/folders.h"
 
 namespace stampede {
 
 // Files are written by children too, and are renamed into place: neither works with a pipe.
 int WithFileAsOutput(std::string& path, const std::function<int()>& work) {
-  std::string folder = (std::filesystem::temp_directory_path() / "stampede-XXXXXX").string();
-  if (mkdtemp(folder.data()) == nullptr) {
-    return RefuseInput(absl::UnavailableError("cannot create the directory " + folder));
-  }
+  const auto made = internal::MakeTemporaryFolder();
+  if (!made.ok()) return RefuseInput(made.status());
+  const std::string& folder = *made;
   path = folder + "/output";
   std::ostringstream said;
   std::streambuf* const before = std::cout.rdbuf(said.rdbuf());

@@ -103,7 +103,7 @@ absl::StatusOr<StartFile> ReadAndPlay(const std::vector<std::string>& paths,
   if (!source.ok()) return source.status();
   const ProtocolDriver& protocol = (*source)->protocol();
   const auto called =
-      RunExecutor(internal::LimitsFor((*source)->check().limits, ChildLimits()))
+      Runner(internal::LimitsFor((*source)->check().limits, ChildLimits()))
           .Call([&] { return internal::ResultText(PlayStart(**source, choices)); }, {});
   if (!called.ok()) return called.status();
   if (called->death.has_value())

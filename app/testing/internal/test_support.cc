@@ -12,12 +12,12 @@
 #include "absl/strings/numbers.h"
 #include "stampede/core/process/inherited_state.h"
 #include "stampede/explore/internal/evidence.h"
-#include "stampede/hunt/executor.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/internal/sabotage_audit.h"
 #include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/process/usable_machine.h"
 #include "stampede/replay/regression/regression.h"
 
@@ -112,7 +112,7 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
   for (const FindingReport& finding : hunt->findings) {
     needless =
         SayIfDefectIsNeedless(**runs, finding.outcome.seed, finding.outcome.violation->invariant,
-                              Executor::For(options.limits, options.in_process));
+                              Runner::For(options.limits, options.in_process));
     if (needless.empty()) return {true, ShowHunt(hunt)};
   }
   return {false, ShowHunt(hunt) + needless};
@@ -141,7 +141,7 @@ TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options) 
                       .time = options.time,
                       .jobs = options.jobs > 0 ? options.jobs : UsableCores()};
   const auto hunts = AuditWithSabotage(protocol, options.choices, plan,
-                                       Executor::For(options.limits, options.in_process), never);
+                                       Runner::For(options.limits, options.in_process), never);
   if (!hunts.ok()) return {false, std::string(hunts.status().message())};
   std::string message;
   for (const SabotageHunt& hunt : *hunts)
@@ -175,9 +175,8 @@ TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const st
     return std::string(kSearchVariable) + "=" + search + " " + CommandFor(test);
   };
   const bool in_process = Environment(kInProcessVariable).has_value();
-  const ScenarioFileResult result = Executor::For(options.limits, in_process)
-                                        .RunScenarioFiles({path}, protocols, options)
-                                        .front();
+  const ScenarioFileResult result =
+      RunScenarioFiles({path}, protocols, options, Runner::For({}, in_process)).front();
   for (const std::string& text : result.warnings) std::cout << "warning: " << text << "\n";
   const auto idle = result.explains_idle ? std::vector<std::string>() : result.idle;
   if (result.passed()) {

@@ -1,25 +1,13 @@
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 
 #include <algorithm>
-#include <bit>
 #include <concepts>
 #include <type_traits>
 
 #include "stampede/core/values/visit.h"
-#include "stampede/replay/readable.h"
-#include "stampede/replay/shrink/reduce/fewer_liars.h"
 
 namespace stampede::scenario::edits {
 namespace {
-
-// The decimal digits before the trailing zeros.
-std::uint64_t CountDigits(Duration span) {
-  auto amount = static_cast<std::uint64_t>(span.microseconds());
-  std::uint64_t digits = 0;
-  while (amount > 0 && amount % 10 == 0) amount /= 10;
-  for (; amount > 0; amount /= 10) ++digits;
-  return digits;
-}
 
 // The fault's field of type T, not counting its targets; null if there is none.
 template <class T>
@@ -163,62 +151,6 @@ std::optional<Scenario> Merged(const Scenario& scenario, std::size_t i, std::siz
   }
   EraseStep(j, candidate);
   return candidate;
-}
-
-Cost CostOf(const Scenario& scenario) {
-  const Scenario usual;
-  std::uint64_t settings = scenario.options.size();
-  settings += static_cast<std::uint64_t>(std::bit_width(scenario.network_salt));
-  settings += scenario.latency_min != usual.latency_min;
-  settings += scenario.latency_max != usual.latency_max;
-  settings += static_cast<std::uint64_t>(std::bit_width(scenario.entropy_salt));
-  settings += scenario.clock_offset_max != usual.clock_offset_max;
-  settings += scenario.disk_latency != usual.disk_latency;
-  settings += scenario.knobs.size();
-  settings += scenario.first_version != usual.first_version;
-  std::uint64_t items = std::uint64_t{scenario.replicas} + scenario.clients;
-  items += static_cast<std::uint64_t>(scenario.byzantine.replicas.size());
-  std::uint64_t times = 0;
-  std::uint64_t digits = 0;
-  const auto add_time = [&](Duration span) {
-    times +=
-        static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(span.microseconds())));
-    digits += CountDigits(span);
-  };
-  for (const MessageLie& lie : scenario.byzantine.lies) {
-    items += lie.with.size() + lie.says.size() + lie.adds.size();
-    for (const auto& [path, value] : lie.with) times += PositionIn(value).value_or(0);
-  }
-  for (const Step& step : scenario.steps) {
-    if (const auto* at = std::get_if<AtTime>(&step.trigger)) add_time(at->at - Time());
-    Action action = step.action;
-    if (const auto* amount = AmountOf(action)) add_time(*amount);
-    if (const auto* length = LengthOf(action)) add_time(*length);
-    // Otherwise the violation ends the last wait.
-    if (const auto* wait = WaitOf(action); wait != nullptr && Settles(scenario)) add_time(*wait);
-    const auto* invoke = std::get_if<Invoke>(&action);
-    if (invoke != nullptr && invoke->answers.has_value()) ++items;
-    if (const auto* on = std::get_if<OnMessages>(&action)) {
-      items += on->verb == OnMessages::Verb::kDrop ? 1 : 2;
-    }
-    items += CountStruck(action);
-    if (const auto* entropy = std::get_if<Entropy>(&action)) {
-      times += static_cast<std::uint64_t>(std::bit_width(entropy->bits)) +
-               static_cast<std::uint64_t>(std::popcount(entropy->bits));
-    }
-    if (const auto* rate = RateOf(action)) digits += CountDigits(Duration(*rate));
-    if (const auto* crash = std::get_if<Crash>(&action)) {
-      items += crash->loss == DiskLoss::kUnsynced ? 0 : crash->loss == DiskLoss::kGarbled ? 2 : 1;
-      items += crash->input.has_value();
-      // In some cases a torn crash without a tear draws one, which a reader cannot see.
-      const bool tears = crash->loss == DiskLoss::kTorn || crash->loss == DiskLoss::kGarbled;
-      times += static_cast<std::uint64_t>(internal::IsNamedTear(crash->tear)
-                                              ? std::popcount(crash->tear - internal::kNamedTear)
-                                              : static_cast<int>(std::bit_width(crash->tear)) +
-                                                    (tears ? 8 : 0));
-    }
-  }
-  return {CountActions(scenario), items, settings, times, digits};
 }
 
 }  // namespace stampede::scenario::edits

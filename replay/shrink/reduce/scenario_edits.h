@@ -1,8 +1,7 @@
-// The changes that shrinking makes to a scenario, and what a scenario costs its reader.
+// The changes that shrinking makes to a scenario.
 #ifndef STAMPEDE_REPLAY_SHRINK_REDUCE_SCENARIO_EDITS_H_
 #define STAMPEDE_REPLAY_SHRINK_REDUCE_SCENARIO_EDITS_H_
 
-#include <array>
 #include <vector>
 
 #include "stampede/scenarios/scenario.h"
@@ -44,11 +43,6 @@ Scenario WithoutNodes(const Scenario& from, NodeId first, int count);
 std::optional<Scenario> OnFewerReplicas(const Scenario& from, std::uint16_t size);
 // Gives the steps of each replica `i` to `replicas[i]`.
 Scenario OnOtherReplicas(const Scenario& from, const std::vector<NodeId>& replicas);
-
-// The complexity of a scenario, compared in this order: steps, items, settings, the size of its
-// times, and their digits. Every accepted change lowers the cost, so shrinking terminates.
-using Cost = std::array<std::uint64_t, 5>;
-Cost CostOf(const Scenario& scenario);
 
 }  // namespace stampede::scenario::edits
 

@@ -207,7 +207,7 @@ class ScheduleReducer {
         })) {
       return false;
     }
-    signature_ = SignatureOf(*outcome.violation);
+    violation_ = *outcome.violation;
     events_ = std::move(observer.events);
     boot_entropy_ = std::move(observer.boot_entropy);
     upgraded_before_boot_ = std::move(observer.upgraded_before_boot);
@@ -365,7 +365,7 @@ class ScheduleReducer {
     if (!outcome.has_value()) return false;
     if (!ending_.empty() && outcome->ending == Ending::kNone)
       return FailsAsWritten(Written(Leaps::kJump));
-    return IsTheViolation(*outcome) &&
+    return FailsAlike(*outcome, violation_) &&
            !(options_.refuses && options_.refuses(Written(Leaps::kJump), *outcome->violation));
   }
   // Returns nullopt if the run cannot begin.
@@ -420,11 +420,8 @@ class ScheduleReducer {
   bool FailsAsWritten(const scenario::Scenario& schedule) const {
     ScenarioResult result;
     Inspect([&] { result = protocol_.RunScenario(schedule, false, {}).value_or(result); });
-    return IsTheViolation(result.run) &&
+    return FailsAlike(result.run, violation_) &&
            !(options_.refuses && options_.refuses(schedule, *result.run.violation));
-  }
-  bool IsTheViolation(const RunOutcome& outcome) const {
-    return outcome.violation.has_value() && SignatureOf(*outcome.violation) == signature_;
   }
 
   // Executes one event. Returns false if the event is not possible.
@@ -685,7 +682,7 @@ class ScheduleReducer {
   const ShrinkGuard* const guard_;
   const ScheduleOptions& options_;
   const ReplicaSet lost_ = internal::LostForGood(scenario_);
-  std::string signature_;
+  Violation violation_;
   std::vector<ScheduleEvent> events_;
   std::vector<UpgradeNode> upgraded_before_boot_;
   absl::flat_hash_map<std::uint16_t, std::vector<std::uint64_t>> boot_entropy_;

@@ -8,6 +8,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/text/json.h"
 #include "stampede/replay/readable.h"
+#include "stampede/replay/shrink/cost.h"
 #include "stampede/replay/shrink/reduce/fewer_liars.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 #include "stampede/replay/shrink/reduce/scenario_faults.h"
@@ -36,21 +37,16 @@ bool IsOperation(const Step& step) {
   return std::holds_alternative<Invoke>(step.action);
 }
 
-class Shrinker {
+class StepReducer {
  public:
-  Shrinker(const Scenario& scenario,
-           const std::function<ScenarioResult(const Scenario&)>& run_scenario,
-           const ShrinkOptions& options)
-      : run_scenario_(run_scenario), options_(options), best_(scenario) {
-    const ScenarioResult result = run_scenario_(best_);
-    ++runs_;
-    if (!result.run.violation.has_value()) return;
-    signature_ = SignatureOf(*result.run.violation);
-    Tidy(result);
-  }
+  StepReducer(const Scenario& scenario, const internal::Judge& judge,
+              const internal::ReduceOptions& options)
+      : judge_(judge), options_(options), best_(scenario) {}
 
   Shrunk Work() {
-    if (signature_.empty()) return {std::move(best_), runs_, false};
+    const ScenarioResult first = judge_(best_);
+    if (!first.run.violation.has_value()) return {std::move(best_)};
+    Tidy(first);
     Try(WithoutIdle());
     if (!options_.coarse.has_value()) SaltForEntropy();
     if (!best_.manual_delivery) RemoveKinds();
@@ -79,28 +75,23 @@ class Shrinker {
     const Scenario before = best_;
     SortByTime();
     RoundTheEnd();
-    if (!(best_ == before) && !Fails(best_)) best_ = before;
-    return {std::move(best_), runs_, !stopped_};
+    if (!(best_ == before) && !judge_(best_).run.violation.has_value()) best_ = before;
+    return {std::move(best_), !stopped_};
   }
 
  private:
-  // Makes the candidate the new best_ if it costs less and still fails the same way.
+  // Makes the candidate the new best_ if it is smaller and the judge accepts it.
   bool Try(Scenario candidate) {
-    if (stopped_ || !(CostOf(candidate) < CostOf(best_))) return false;
+    if (stopped_ || internal::SizeOf(candidate) >= internal::SizeOf(best_)) return false;
     if (options_.stop()) {
       stopped_ = true;
       return false;
     }
-    ++runs_;
-    const ScenarioResult result = run_scenario_(candidate);
-    const bool same = result.run.violation.has_value() && result.stuck.empty() &&
-                      SignatureOf(*result.run.violation) == signature_;
-    if (same) {
-      best_ = std::move(candidate);
-      Tidy(result);
-    }
-    options_.progress({runs_, best_.steps.size()});
-    return same;
+    const ScenarioResult result = judge_(candidate);
+    if (!result.run.violation.has_value() || !result.stuck.empty()) return false;
+    best_ = std::move(candidate);
+    Tidy(result);
+    return true;
   }
 
   template <class Change>
@@ -119,13 +110,6 @@ class Shrinker {
   bool TryWithAction(std::size_t i, const Change& change) {
     return i < best_.steps.size() && std::holds_alternative<T>(best_.steps[i].action) &&
            TryWithStep(i, [&](Step& step) { change(std::get<T>(step.action)); });
-  }
-
-  // Whether the scenario still fails the same way.
-  bool Fails(const Scenario& candidate) {
-    ++runs_;
-    const ScenarioResult result = run_scenario_(candidate);
-    return result.run.violation.has_value() && SignatureOf(*result.run.violation) == signature_;
   }
 
   // Notes in idle_ the steps that had no effect or were not reached, and shortens `run` steps to
@@ -295,8 +279,8 @@ class Shrinker {
   bool Matters(std::uint64_t Scenario::*salt) {
     Scenario other = best_;
     ++(other.*salt);
-    runs_ += 2;
-    return run_scenario_(best_).run.fingerprint != run_scenario_(other).run.fingerprint;
+
+    return judge_(best_).run.fingerprint != judge_(other).run.fingerprint;
   }
 
   // Resets the settings to their defaults: all at once, or else one by one.
@@ -577,24 +561,18 @@ class Shrinker {
     run->span = Duration((run->span.microseconds() + unit - 1) / unit * unit);
   }
 
-  const std::function<ScenarioResult(const Scenario&)>& run_scenario_;
-  const ShrinkOptions& options_;
+  const internal::Judge& judge_;
+  const internal::ReduceOptions& options_;
   Scenario best_;
-  std::string signature_;
+
   std::vector<std::size_t> idle_;  // steps of best_ that had no effect
   Time end_;                       // the end of the run of best_
-  std::uint64_t runs_ = 0;
+
   bool stopped_ = false;
 };
 
 }  // namespace
 }  // namespace scenario::edits
-
-Shrunk Shrink(const scenario::Scenario& scenario,
-              const std::function<ScenarioResult(const scenario::Scenario&)>& run_scenario,
-              const ShrinkOptions& options) {
-  return scenario::edits::Shrinker(scenario, run_scenario, options).Work();
-}
 
 namespace internal {
 namespace {
@@ -623,6 +601,11 @@ scenario::Scenario WithoutAction(scenario::Scenario scenario, std::size_t number
 }
 
 }  // namespace
+
+Shrunk ReduceSteps(const scenario::Scenario& scenario, const Judge& judge,
+                   const ReduceOptions& options) {
+  return scenario::edits::StepReducer(scenario, judge, options).Work();
+}
 
 bool RemoveSingleActions(scenario::Scenario& scenario,
                          const std::function<bool(const scenario::Scenario&)>& fails,

@@ -197,10 +197,10 @@ TEST(Shrink, AShrunkScenarioOutlivesAnUnrelatedChange) {
 TEST(Shrink, StopsWhenItIsToldToAndKeepsTheBest) {
   const scenario::Scenario found = Found("start-view-when-normal");
   const auto run = [](const scenario::Scenario& candidate) { return RunIt(candidate); };
-  ShrinkOptions options;
+  internal::ReduceOptions options;
   int runs = 0;
   options.stop = [&runs] { return ++runs > 25; };
-  const Shrunk shrunk = Shrink(found, run, options);
+  const Shrunk shrunk = internal::ReduceSteps(found, run, options);
   EXPECT_FALSE(shrunk.finished);
   EXPECT_LT(CountActions(shrunk.scenario), CountActions(found));
   EXPECT_EQ(Disagreement(shrunk.scenario.expect, RunIt(shrunk.scenario)), "");

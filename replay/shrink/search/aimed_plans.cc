@@ -10,12 +10,13 @@
 #include "absl/strings/str_split.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/process/runner.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
 
 namespace stampede::internal {
 
 std::vector<SeenStep> SeeSteps(const ProtocolDriver& protocol, const scenario::Scenario& scenario) {
-  const std::string lines = CallKeepingStart(protocol, scenario, [&] {
+  const std::string lines = Runner().KeepingStart(protocol, scenario, [&] {
     const Vocabulary words = protocol.vocabulary();
     const bool has_sockets = std::ranges::count(words.messages, "Data") > 0;
     std::string all;
@@ -91,14 +92,6 @@ std::uint64_t* TargetOfFault(scenario::Step& step) {
 }
 
 }  // namespace
-
-std::string CallKeepingStart(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                             const std::function<std::string()>& call) {
-  if (!protocol.shares_starts()) return call();
-  const auto spec = SpecOfScenario(protocol, scenario);
-  auto text = spec.ok() ? protocol.CallFromStart(*spec, 0, call) : std::nullopt;
-  return text.has_value() ? *std::move(text) : call();
-}
 
 void TryAimedPlans(const ProtocolDriver& protocol, const scenario::Scenario& whole,
                    const std::function<bool(const scenario::Scenario&)>& is_done) {

@@ -14,11 +14,6 @@
 
 namespace stampede::internal {
 
-// Calls `call`, which makes one run of `scenario`, in a fork if that keeps a shared start for the
-// next run.
-std::string CallKeepingStart(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
-                             const std::function<std::string()>& call);
-
 // A step of a node, at which a fault can be aimed.
 struct SeenStep {
   std::uint64_t input = 0;

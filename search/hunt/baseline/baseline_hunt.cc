@@ -52,7 +52,7 @@ class RowJudge {
         if (run.is_old && old_to_repeat_.count(row.name) < kMaxRepeatedOld)
           old_to_repeat_.emplace(row.name, run);
         if (run.is_old || baseline_.is_stopped()) continue;
-        auto made = baseline_.executor().MakeRun(setup_.runs, run.run_seed);
+        auto made = baseline_.runner().MakeRun(setup_.runs, run.run_seed);
         if (!made.ok()) return made.status();
         if (made->outcome.violation.has_value())
           kept_[row.name].suspects[run.run] = std::move(made->outcome);
@@ -117,7 +117,7 @@ class RowJudge {
     for (const auto& [row, run] : std::exchange(old_to_repeat_, {})) {
       if (baseline_.is_stopped()) return;
       setup_.on_judging();
-      auto made = baseline_.executor().MakeRun(setup_.runs, run.run_seed);
+      auto made = baseline_.runner().MakeRun(setup_.runs, run.run_seed);
       if (made.ok() && made->outcome.violation.has_value())
         kept_[row].old[run.run] = std::move(made->outcome);
     }

@@ -18,7 +18,6 @@
 #include "stampede/replay/process/system_process.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
-#include "stampede/replay/shrink/search/aimed_plans.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
 #include "stampede/scenarios/internal/migrate.h"
@@ -105,7 +104,7 @@ class BuildServer {
       runs_ = *std::move(runs);
       opened_ = key;
     }
-    const RunExecutor careful(build_.limits);
+    const Runner careful(build_.limits);
     BuildAnswer answer;
     for (const std::uint64_t seed : request.seeds) {
       auto outcome = request.is_careful ? RunCarefully(seed, careful) : Run(seed);
@@ -137,8 +136,8 @@ class BuildServer {
     return worker_->Run(seed);
   }
 
-  absl::StatusOr<RunOutcome> RunCarefully(std::uint64_t seed, const RunExecutor& executor) const {
-    auto made = executor.MakeRun(*runs_, seed);
+  absl::StatusOr<RunOutcome> RunCarefully(std::uint64_t seed, const Runner& runner) const {
+    auto made = runner.MakeRun(*runs_, seed);
     if (!made.ok()) return made.status();
     return std::move(made->outcome);
   }
@@ -177,7 +176,7 @@ class BuildServer {
     };
     if (outputs.on_step) return run();
     return ReadResult<BuildAnswer>(
-        CallKeepingStart(protocol, *scenario, [&] { return ResultText(run()); }));
+        Runner().KeepingStart(protocol, *scenario, [&] { return ResultText(run()); }));
   }
 
   // Searches near a saved finding, as `run --search near` does. Returns about how many events that

@@ -265,11 +265,11 @@ absl::Status AddScenario(BuildPair& pair, DifferenceGroup& group) {
     unsettled.exam.reset();
     if (shows(unsettled)) start = std::move(unsettled);
   }
-  ShrinkOptions options;
+  ReduceOptions options;
   options.stop = [&] {
     return !status.ok() || work > BySpeed(pair.protocol(), {100'000, 10'000, 3'000});
   };
-  scenario::Scenario shrunk = Shrink(*start, judge, options).scenario;
+  scenario::Scenario shrunk = ReduceSteps(*start, judge, options).scenario;
   if (!shows(shrunk)) return status;
   group.example = latest;
   shrunk.expect = {};

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "stampede/core/process/run_position.h"
-#include "stampede/replay/process/result_text.h"
-#include "stampede/replay/shrink/shrinker.h"
+#include "stampede/hunt/findings/shrink_within.h"
 
 namespace stampede::internal {
 namespace {
@@ -30,50 +28,19 @@ BuildRequest RequestToRepeat(const ProtocolDriver& protocol, std::string scenari
   return request;
 }
 
-// These only take away from the run. A search for other runs would often find the old bug, whatever
-// this run shows. Even reducing sometimes slips to it, which is how a rare new bug can be excused.
-constexpr ShrinkPass kReducingSteps[] = {{TakeOutExam, ShrinkPass::kOutcomes, 1},
-                                         {ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
-                                         {RemoveLiars, ShrinkPass::kOutcomes, 1},
-                                         {ReplaceDropsWithCuts, ShrinkPass::kInspection, 1},
-                                         {SketchSchedule, ShrinkPass::kInspection, 0.25},
-                                         {FinishBest, ShrinkPass::kOutcomes, 0.5},
-                                         {AddMargins, ShrinkPass::kOutcomes, 1}};
-constexpr ShrinkPass kReducingProcesses[] = {{ReplaceEndsWithDurations, ShrinkPass::kInspection, 1},
-                                             {ReplaceDropsWithCuts, ShrinkPass::kInspection, 1},
-                                             {TakeOutExam, ShrinkPass::kOutcomes, 1},
-                                             {FinishBest, ShrinkPass::kOutcomes, 0.5}};
-
 struct Reduced {
   std::string test;  // the text of the reduced run as a saved test; "" if there is none
   std::uint64_t events = 0;
   STAMPEDE_FIELDS(Reduced, test, events)
 };
 
-Reduced ReduceToTest(const ProtocolDriver& protocol, const scenario::Scenario& failing,
-                     const RunExecutor& variants) {
-  ShrinkPlan plan = ShrinkPlanOf(protocol);
-  plan.passes = kReducingSteps;
-  if (protocol.shrink_plan() != nullptr) plan.passes = kReducingProcesses;
-  // About twice a short hunt in C++. More seldom helps, and one run may use it all.
-  plan.events = std::min<std::uint64_t>(plan.events, 3'000'000);
-  ShrinkLimits limits;
-  limits.children = variants.children();
-  limits.choices = ChoicesOfFile(failing);
-  limits.plan = &plan;
-  Reduced result;
-  // Progress is reported after most runs. The last run stands for all since the previous report.
-  const RunPosition& position = CurrentRunPosition();
-  std::uint64_t runs = position.runs;
-  limits.progress = [&](std::size_t, const ShrinkProgress&) {
-    const std::uint64_t made = position.runs - std::exchange(runs, position.runs);
-    result.events +=
-        plan.events_of_start + (made == 0 ? plan.events_of_child : made * position.step);
-  };
-  const auto reduced = ShrinkWithin(limits, protocol, failing);
-  if (reduced.ok() && reduced->test.has_value())
-    result.test = WriteScenario(*reduced->test, protocol.vocabulary(), "");
-  return result;
+absl::StatusOr<Reduced> ReduceToTest(const ProtocolDriver& protocol,
+                                     const scenario::Scenario& failing, const Runner& variants) {
+  const auto reduced = ShrinkWithin({.choices = ChoicesOfFile(failing), .only_reduces = true},
+                                    protocol, failing, variants);
+  if (!reduced.ok()) return reduced.status();
+  if (!reduced->test.has_value()) return Reduced();
+  return Reduced{WriteScenario(*reduced->test, protocol.vocabulary(), ""), reduced->events};
 }
 
 }  // namespace
@@ -156,7 +123,7 @@ OldFailures::Examination OldFailures::Examine(const SeededRuns& runs, const RunO
   const Violation& violation = *outcome.violation;
   CallOptions call;
   call.known_violation = violation.invariant;
-  const auto recorded = executor_.Call(
+  const auto recorded = runner_.Call(
       [&] {
         scenario::Scenario scenario;
         RunOutputs outputs;
@@ -183,13 +150,9 @@ OldFailures::Examination OldFailures::Examine(const ProtocolDriver& protocol,
   // Any change of timing moves a long run off its bug. A reduced run depends on little else.
   CallOptions call;
   call.stop = setup_.baseline.stop;
-  const auto called = executor_.CallTrying(
-      [&](const RunExecutor& variants) {
-        return ResultText(absl::StatusOr<Reduced>(ReduceToTest(protocol, failing, variants)));
-      },
-      call, IsFatal(violation.invariant));
-  if (!called.ok()) return {};
-  const auto reduced = ReadResult<Reduced>(called->value);
+  call.known_violation = violation.invariant;
+  const auto reduced = runner_.Supervise<Reduced>(
+      [&](const Runner& variants) { return ReduceToTest(protocol, failing, variants); }, call);
   if (!reduced.ok() || reduced->test.empty()) return {};
   BuildRequest request = BuildRequest::ToRun(protocol, reduced->test);
   request.searches_for = FailureInAnyBuild(violation);
@@ -199,8 +162,7 @@ OldFailures::Examination OldFailures::Examine(const ProtocolDriver& protocol,
   if (!IsSameFailure(*there.violation, violation)) {  // then the reduced run decides
     const auto test = ParseScenario(reduced->test, protocol.vocabulary());
     if (!test.ok()) return {};
-    const RunOutcome here =
-        executor_.RunScenario(protocol, *test, {}).value_or(ScenarioResult()).run;
+    const RunOutcome here = runner_.RunScenario(protocol, *test, {}).value_or(ScenarioResult()).run;
     if (!here.violation.has_value() || !IsAlike(there, *here.violation)) return {};
   }
   *has_reduced_ = true;

@@ -24,9 +24,8 @@ namespace stampede::internal {
 // Threads may share this object. Each fork that uses it starts a baseline process of its own.
 class OldFailures {
  public:
-  // `executor` makes the runs of this build.
-  OldFailures(BuildSetup setup, const RunExecutor& executor)
-      : setup_(std::move(setup)), executor_(executor) {}
+  // `runner` makes the runs of this build.
+  OldFailures(BuildSetup setup, const Runner& runner) : setup_(std::move(setup)), runner_(runner) {}
 
   // If a run was asked for, an error is also kept for error().
   absl::StatusOr<BuildAnswer> Ask(BuildRequest request);
@@ -57,7 +56,7 @@ class OldFailures {
   bool has_reduced() const { return *has_reduced_; }
   bool is_stopped() const { return setup_.baseline.stop(); }
   const BuildSetup& setup() const { return setup_; }
-  const RunExecutor& executor() const { return executor_; }
+  const Runner& runner() const { return runner_; }
 
  private:
   struct FirstError {
@@ -69,7 +68,7 @@ class OldFailures {
   absl::StatusOr<std::vector<BuildAnswer>> AskAll(std::vector<BuildRequest> requests);
 
   const BuildSetup setup_;
-  const RunExecutor executor_;
+  const Runner runner_;
   SharedMemory<FirstError> error_;
   SharedMemory<std::atomic<bool>> has_reduced_;
   std::mutex mutex_;  // guards `processes_`

@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
+#include "stampede/core/process/folders.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/core/text/plain_text.h"
-#include "stampede/hunt/files/folders.h"
 #include "stampede/replay/compression.h"
 
 namespace stampede {

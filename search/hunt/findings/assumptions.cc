@@ -241,7 +241,7 @@ bool CanFindAssumptions(const ProtocolDriver& protocol, const Violation& violati
 
 std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const Scenario& failing,
                                          const Violation& violation, bool is_shrunk,
-                                         const RunExecutor& executor) {
+                                         const Runner& runner) {
   if (!CanFindAssumptions(protocol, violation)) return {};
   const auto find = [&] {
     const Experiments experiments(protocol, failing);
@@ -252,7 +252,7 @@ std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol, const S
     return of_progress + "\n" + experiments.OfDefaultFaults() + "\n" + experiments.OfSize() + "\n" +
            (has_messages ? experiments.OfNetwork(is_shrunk) : "");
   };
-  const auto called = executor.Call(find);
+  const auto called = runner.Call(find);
   if (!called.ok() || called->death.has_value()) return {};
   return absl::StrSplit(called->value, '\n', absl::SkipEmpty());
 }

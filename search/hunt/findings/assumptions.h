@@ -18,7 +18,7 @@ bool CanFindAssumptions(const ProtocolDriver& protocol, const Violation& violati
 std::vector<std::string> FindAssumptions(const ProtocolDriver& protocol,
                                          const scenario::Scenario& failing,
                                          const Violation& violation, bool is_shrunk,
-                                         const RunExecutor& executor);
+                                         const Runner& runner);
 
 }  // namespace stampede::internal
 

@@ -1,4 +1,4 @@
-// Turns a finding into a report: repeats its run, shrinks it and writes the files.
+// The report of a finding. report_finding.cc makes it, and finding_text.cc shows it.
 #ifndef STAMPEDE_HUNT_FINDINGS_FINDING_REPORT_H_
 #define STAMPEDE_HUNT_FINDINGS_FINDING_REPORT_H_
 
@@ -16,9 +16,9 @@
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/protocol_driver.h"
-#include "stampede/replay/process/child_process.h"
 #include "stampede/replay/process/handover.h"
 #include "stampede/replay/report/internal/timeline.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 
@@ -85,8 +85,6 @@ struct FindingReportOptions {
   // recorded_command goes into files and should not depend on the program's path; null: the same.
   std::function<std::string(std::uint64_t run_seed)> replay_command;
   std::function<std::string(std::uint64_t run_seed)> recorded_command = nullptr;
-  // Set if the run may end its process. The runs after the recording are then made in children.
-  std::optional<ChildLimits> children = std::nullopt;
   // Makes a command for a file from its arguments, such as "debug story.json". May be null.
   std::function<std::string(const std::string& arguments)> command_with = nullptr;
   // Sets `shrunk_command` and `save_command` once the report's files are in place. May be null.
@@ -95,11 +93,13 @@ struct FindingReportOptions {
   const internal::Handover* handover = nullptr;
 };
 
-// Repeats the finding's run, shrinks it and writes its files. Returns a report even if shrinking or
-// writing fails. Returns an AbortedError if the run does not repeat.
-absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const ProtocolDriver& protocol,
-                                            const SeededRuns& runs,
-                                            const FindingReportOptions& options);
+// Records the finding's run, shrinks it, explains it and writes its files. Returns a report even if
+// shrinking or writing fails, or a child process dies. Returns an AbortedError if the run does not
+// repeat. `stop` kills the runner's child, and the result is then that of ReportOfInterrupted().
+absl::StatusOr<FindingReport> ReportFinding(const Finding& finding, const SeededRuns& runs,
+                                            const FindingReportOptions& options,
+                                            const Runner& runner = Runner(),
+                                            const std::function<bool()>& stop = {});
 
 // How `replayed`, the run of the scenario that was recorded from `run`, differs from it; "" if it
 // does not. Shrinking, `save` and the corpus rely on that, so a difference is a bug in Stampede.
@@ -109,21 +109,6 @@ std::string ReplayMismatch(const RunOutcome& run, const RunOutcome& replayed);
 FindingReport ReportWithoutStory(const Finding& finding, const FindingReportOptions& options,
                                  std::string why);
 
-// Like ReportFinding(), but in child processes, so it also works for runs that crash or hang. If
-// the child dies, the report says why. `call.stop` kills the child, and the result is then that of
-// ReportOfInterrupted(). REQUIRES: this process runs no other thread.
-absl::StatusOr<FindingReport> ReportFindingInChild(const Finding& finding,
-                                                   const ProtocolDriver& protocol,
-                                                   const SeededRuns& runs,
-                                                   const FindingReportOptions& options,
-                                                   const CallOptions& call);
-
-// The child's side of ReportFindingInChild(): returns the report or an error, for ReadReport(). A
-// run that ends its process is recorded without its fatal step and shrunk in children.
-std::string ReportInThisChild(const Finding& finding, const ProtocolDriver& protocol,
-                              const SeededRuns& runs, const FindingReportOptions& options,
-                              const ChildLimits& limits, bool in_children = false);
-absl::StatusOr<FindingReport> ReadReport(const std::string& text);
 // The last report that a killed child has handed over, whose scenario file this writes. Returns a
 // CancelledError if shrinking had not begun.
 absl::StatusOr<FindingReport> ReportOfInterrupted(const internal::Handover& handover);

@@ -341,9 +341,11 @@ ScenarioFileResult RunScenarioFile(const std::string& file, const ProtocolRegist
   return result;
 }
 
-std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
-                                                 const ProtocolRegistry& protocols, unsigned jobs,
-                                                 const ScenarioTrace& trace) {
+namespace {
+
+std::vector<ScenarioFileResult> RunOnThreads(const std::vector<std::string>& files,
+                                             const ProtocolRegistry& protocols, unsigned jobs,
+                                             const ScenarioTrace& trace) {
   std::vector<ScenarioFileResult> results(files.size());
   std::atomic<std::size_t> next{0};
   std::vector<std::future<void>> threads;  // get() rethrows a thread's exception (bad_alloc)
@@ -358,14 +360,17 @@ std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>&
   return results;
 }
 
-namespace {
-
 // Runs one scenario file in a child. If the child dies in a step, a new child skips that step.
 class FileInChild {
  public:
   FileInChild(const std::string& file, const ProtocolRegistry& protocols,
-              const ScenarioRunOptions& options, ScenarioFileResult& result)
-      : text_(ReadFile(file)), protocols_(protocols), options_(options), result_(result) {
+              const ScenarioRunOptions& options, const ChildLimits& limits,
+              ScenarioFileResult& result)
+      : text_(ReadFile(file)),
+        protocols_(protocols),
+        options_(options),
+        limits_(internal::LimitsToJudge(internal::CheckOfFile(text_.value_or("")), limits)),
+        result_(result) {
     result_.file = file;
     Start();
   }
@@ -439,8 +444,7 @@ class FileInChild {
   const absl::StatusOr<std::string> text_;
   const ProtocolRegistry& protocols_;
   const ScenarioRunOptions& options_;
-  const ChildLimits limits_ =
-      internal::LimitsToJudge(internal::CheckOfFile(text_.value_or("")), options_.limits);
+  const ChildLimits limits_;
   ScenarioFileResult& result_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   const std::chrono::nanoseconds debugged_before_ = internal::TimeInDebuggers();
@@ -452,15 +456,26 @@ class FileInChild {
 
 }  // namespace
 
-std::vector<ScenarioFileResult> RunScenarioFilesInChildren(const std::vector<std::string>& files,
-                                                           const ProtocolRegistry& protocols,
-                                                           const ScenarioRunOptions& options) {
+std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
+                                                 const ProtocolRegistry& protocols,
+                                                 const ScenarioRunOptions& options,
+                                                 const Runner& runner) {
+  if (runner.in_process()) {
+    // There is one trace file, and events are logged in order.
+    const ScenarioTrace& trace = options.trace;
+    const bool is_sequential = !trace.file.empty() || trace.story || trace.runs != 1;
+    if (!is_sequential) return RunOnThreads(files, protocols, options.jobs, trace);
+    std::vector<ScenarioFileResult> results;
+    for (const std::string& file : files)
+      results.push_back(RunScenarioFile(file, protocols, trace));
+    return results;
+  }
   std::vector<ScenarioFileResult> results(files.size());
   std::vector<std::unique_ptr<FileInChild>> running;
   for (std::size_t next = 0; next < files.size() || !running.empty();) {
     while (next < files.size() && running.size() < options.jobs) {
-      running.push_back(
-          std::make_unique<FileInChild>(files[next], protocols, options, results[next]));
+      running.push_back(std::make_unique<FileInChild>(files[next], protocols, options,
+                                                      *runner.children(), results[next]));
       ++next;
     }
     std::vector<pollfd> readable;

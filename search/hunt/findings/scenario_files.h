@@ -15,6 +15,7 @@
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/internal/verdict.h"
 #include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede {
 
@@ -81,24 +82,19 @@ struct ScenarioTrace {
 ScenarioFileResult RunScenarioFile(const std::string& file, const ProtocolRegistry& protocols,
                                    const ScenarioTrace& trace = {});
 
-// Runs the files on `jobs` threads. The results are in the order of the files.
-// REQUIRES: `trace` names no file.
-std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
-                                                 const ProtocolRegistry& protocols, unsigned jobs,
-                                                 const ScenarioTrace& trace = {});
-
 struct ScenarioRunOptions {
   unsigned jobs = 1;
-  ChildLimits limits;
-  std::chrono::milliseconds timeout = std::chrono::seconds(60);  // real time, for each run
+  std::chrono::milliseconds timeout =
+      std::chrono::seconds(60);  // real time, for each run in a child
   ScenarioTrace trace = {};
 };
 
-// Like RunScenarioFiles, with a child process for each file. A step that crashes or hangs is a
-// violation, which a scenario may expect. REQUIRES: this process runs no other thread.
-std::vector<ScenarioFileResult> RunScenarioFilesInChildren(const std::vector<std::string>& files,
-                                                           const ProtocolRegistry& protocols,
-                                                           const ScenarioRunOptions& options);
+// The results are in the order of the files. In a child, a step that crashes or hangs is a
+// violation, which a scenario may expect.
+std::vector<ScenarioFileResult> RunScenarioFiles(const std::vector<std::string>& files,
+                                                 const ProtocolRegistry& protocols,
+                                                 const ScenarioRunOptions& options,
+                                                 const Runner& runner);
 
 // Writes one line of JSON for each file.
 void WriteAsJson(const std::vector<ScenarioFileResult>& results, std::ostream& out);

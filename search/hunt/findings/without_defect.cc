@@ -7,7 +7,7 @@
 namespace stampede::internal {
 
 std::string SayIfDefectIsNeedless(const SeededRuns& runs, std::uint64_t run_seed,
-                                  const std::string& invariant, const RunExecutor& executor,
+                                  const std::string& invariant, const Runner& runner,
                                   std::uint64_t steps) {
   const auto compare = [&]() -> std::string {
     scenario::Scenario scenario;
@@ -31,7 +31,7 @@ std::string SayIfDefectIsNeedless(const SeededRuns& runs, std::uint64_t run_seed
   };
   CallOptions call;
   call.known_violation = invariant;
-  const auto called = executor.Call(compare, call);
+  const auto called = runner.Call(compare, call);
   return called.ok() && !called->death.has_value() ? called->value : "";
 }
 

@@ -15,7 +15,7 @@ namespace stampede::internal {
 // fails alike, returns a sentence that says so. Returns "" otherwise, and if it has no defect.
 // If the run's `steps` are known, a storm is not repeated to its end.
 std::string SayIfDefectIsNeedless(const SeededRuns& runs, std::uint64_t run_seed,
-                                  const std::string& invariant, const RunExecutor& executor,
+                                  const std::string& invariant, const Runner& runner,
                                   std::uint64_t steps = 0);
 
 }  // namespace stampede::internal

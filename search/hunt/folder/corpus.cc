@@ -6,10 +6,11 @@
 #include <unistd.h>
 #include <utility>
 
+#include "stampede/core/process/folders.h"
 #include "stampede/core/process/run_position.h"
 #include "stampede/hunt/files/files.h"
-#include "stampede/hunt/files/folders.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/files/report_folder.h"
 #include "stampede/hunt/folder/hunt_records.h"
 #include "stampede/hunt/folder/upgrade.h"
 #include "stampede/replay/internal/caveat_table.h"
@@ -196,8 +197,8 @@ CorpusVerdict JudgeScenario(const std::string& folder, const CorpusEntry& entry,
     const auto recheck = [&] {
       return internal::ResultText(RecheckScenario(verdict, protocol, *scenario, is_old));
     };
-    const RunExecutor executor(internal::LimitsToJudge(internal::CheckOf(*scenario), call.limits));
-    result = VerdictOfChild(executor.Call(recheck, call), verdict);
+    const Runner runner(internal::LimitsToJudge(internal::CheckOf(*scenario), call.limits));
+    result = VerdictOfChild(runner.Call(recheck, call), verdict);
   }
   verdict.error = std::string((scenario.ok() ? result.status() : scenario.status()).message());
   return result.value_or(verdict);
@@ -228,8 +229,7 @@ CorpusVerdict JudgeTrace(const std::string& file, CorpusVerdict verdict,
 }
 
 // Gives a report that was not shrunk the scenario of its whole run.
-absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
-                              const RunExecutor& executor) {
+absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs, const Runner& runner) {
   const Violation& violation = *report.outcome.violation;
   const Vocabulary vocabulary = runs.protocol().vocabulary();
   const auto record = [&] {
@@ -242,12 +242,12 @@ absl::Status AddWholeScenario(FindingReport& report, const SeededRuns& runs,
   };
   CallOptions call;
   call.known_violation = violation.invariant;
-  const auto called = executor.Call(record, call);
+  const auto called = runner.Call(record, call);
   if (!called.ok()) return called.status();
   const auto whole = ParseScenario(called->value, vocabulary);
   if (!whole.ok())
     return absl::UnavailableError("the corpus cannot store this run: " + report.replay_command);
-  const auto replayed = executor.RunScenario(runs.protocol(), *whole, {});
+  const auto replayed = runner.RunScenario(runs.protocol(), *whole, {});
   if (const std::string mismatch =
           ReplayMismatch(report.outcome, replayed.value_or(ScenarioResult()).run);
       !mismatch.empty())
@@ -385,28 +385,23 @@ absl::StatusOr<std::uint64_t> MinimizeEntry(const std::string& corpus, CorpusEnt
   const auto scenario = ReadScenario(folder, protocol);
   if (!scenario.ok()) return scenario.status();
   using Shorter = std::pair<std::uint64_t, std::string>;  // its actions and its text
-  const auto shorten = [&](const RunExecutor& variants) -> absl::StatusOr<Shorter> {
+  const auto shorten = [&](const Runner& variants) -> absl::StatusOr<Shorter> {
     ShrinkLimits own = shrink;
-    own.children = variants.children();
+
     own.choices = ChoicesOfFile(*scenario);
-    const auto report = ShrinkWithin(own, protocol, *scenario);
+    const auto report = ShrinkWithin(own, protocol, *scenario, variants);
     if (!report.ok()) return report.status();
     return Shorter(CountActions(report->test.value_or(report->shrunk.scenario)),
                    ShrunkFile(*report, protocol, entry.replay_command));
   };
   CallOptions call;
   call.stop = [&shrink] { return shrink.stop != nullptr && shrink.stop->load(); };
-  const auto called =
-      RunExecutor(internal::LimitsToJudge(internal::CheckOf(*scenario), limits))
-          .CallTrying(
-              [&](const RunExecutor& variants) { return internal::ResultText(shorten(variants)); },
-              call, IsFatal(entry.invariant));
+  call.known_violation = entry.invariant;
+  const Runner runner(internal::LimitsToJudge(internal::CheckOf(*scenario), limits));
+  const auto shorter = runner.Supervise<Shorter>(shorten, call);
   if (call.stop()) return entry.actions;
-  if (!called.ok()) return called.status();
-  if (called->death.has_value()) {
-    return absl::InternalError("cannot shrink the run: " + called->death->AsFatalStep(1).summary);
-  }
-  const auto shorter = internal::ReadResult<Shorter>(called->value);
+  if (absl::IsDataLoss(shorter.status()))
+    return absl::InternalError("cannot shrink the run: " + std::string(shorter.status().message()));
   if (!shorter.ok()) return shorter.status();
   if (shorter->first == entry.actions) return entry.actions;
   entry.actions = shorter->first;
@@ -466,10 +461,10 @@ void HuntCorpus::Note(const CorpusVerdict& verdict) {
 }
 
 absl::Status HuntCorpus::Add(FindingReport report, const SeededRuns& runs,
-                             const RunExecutor& executor) const {
+                             const Runner& runner) const {
   if (setup_.folder.empty() || open_.contains(report.signature)) return absl::OkStatus();
   if (report.scenario.empty()) {
-    if (auto status = AddWholeScenario(report, runs, executor); !status.ok()) return status;
+    if (auto status = AddWholeScenario(report, runs, runner); !status.ok()) return status;
   }
   // An earlier entry of this group guards a bug that was fixed, and must stay.
   std::string id = GroupId(report.signature);

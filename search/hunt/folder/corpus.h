@@ -110,7 +110,7 @@ class HuntCorpus {
                    const std::function<void(const CorpusVerdict&)>& on_verdict);
   // Stores the report of a group, unless an entry of that group is still open. `runs` are the
   // hunt's. Several hunts may add at once. Call after Run().
-  absl::Status Add(FindingReport report, const SeededRuns& runs, const RunExecutor& executor) const;
+  absl::Status Add(FindingReport report, const SeededRuns& runs, const Runner& runner) const;
 
   const CorpusResults& results() const { return results_; }
   // For the entries that could not be judged.

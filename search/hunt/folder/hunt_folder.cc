@@ -6,8 +6,9 @@
 #include <system_error>
 
 #include "absl/cleanup/cleanup.h"
-#include "stampede/hunt/files/folders.h"
+#include "stampede/core/process/folders.h"
 #include "stampede/hunt/files/json_text.h"
+#include "stampede/hunt/files/report_folder.h"
 
 namespace stampede {
 namespace {

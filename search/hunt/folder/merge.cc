@@ -10,11 +10,12 @@
 #include <unistd.h>
 #include <utility>
 
+#include "stampede/core/process/folders.h"
 #include "stampede/core/process/system_call.h"
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/files/folder_lock.h"
-#include "stampede/hunt/files/folders.h"
+#include "stampede/hunt/files/report_folder.h"
 
 namespace stampede {
 namespace {

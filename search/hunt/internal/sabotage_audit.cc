@@ -6,13 +6,14 @@
 #include <utility>
 
 #include "stampede/hunt/files/figures.h"
+#include "stampede/hunt/runs/process_hunt.h"
 
 namespace stampede::internal {
 namespace {
 
 // Repeats without the saboteur the runs that violated an invariant or an undeclared guarantee.
-absl::Status RunControls(const RunNotes& notes, const SeededRuns& unspoiled,
-                         const Executor& executor, SabotageHunt& hunt) {
+absl::Status RunControls(const RunNotes& notes, const SeededRuns& unspoiled, const Runner& runner,
+                         SabotageHunt& hunt) {
   std::set<std::uint64_t> seeds;
   if (!hunt.invariant.empty()) seeds.insert(hunt.run_seed);
   for (const RunNote& note : notes.Of(CaveatKind::kUndeclaredViolation)) {
@@ -20,7 +21,7 @@ absl::Status RunControls(const RunNotes& notes, const SeededRuns& unspoiled,
     hunt.undeclared = note.subject;
   }
   for (const std::uint64_t seed : seeds) {
-    const auto control = executor.MakeRun(unspoiled, seed);
+    const auto control = runner.MakeRun(unspoiled, seed);
     if (!control.ok()) return control.status();
     if (control->outcome.violation.has_value()) {
       hunt.fails_anyway = true;
@@ -62,7 +63,7 @@ Evidence EvidenceOfSaboteur(const SabotageHunt& hunt) {
 }  // namespace
 
 absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
-    const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Executor& executor,
+    const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Runner& runner,
     const std::atomic<bool>& stop, const std::function<void(const SabotageHunt&)>& on_hunt) {
   std::vector<Sabotage> kinds(kSabotages.begin(), kSabotages.end());
   if (protocol.has_transactions()) kinds.push_back(Sabotage::kSplits);
@@ -84,7 +85,7 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
     choices.sabotage = kind;
     const auto runs = protocol.Open(choices);
     if (!runs.ok()) return runs.status();
-    const auto result = executor.Hunt(plan, **runs, stop, {}, std::chrono::milliseconds(100));
+    const auto result = HuntWith(runner, plan, **runs, stop, {}, std::chrono::milliseconds(100));
     if (!result.ok()) return result.status();
     // An operation of the user's may be called `txn` too.
     const bool is_idle = result->findings.empty() && result->totals.answers.sabotaged == 0;
@@ -101,7 +102,7 @@ absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
       hunt.run_seed = finding.outcome.seed;
       hunt.contradictions += EvidenceOf(finding.outcome).contradictions;
     }
-    if (auto status = RunControls(result->totals.notes, **unspoiled, executor, hunt); !status.ok())
+    if (auto status = RunControls(result->totals.notes, **unspoiled, runner, hunt); !status.ok())
       return status;
     if (on_hunt) on_hunt(hunt);
     if (hunt.interrupted) break;

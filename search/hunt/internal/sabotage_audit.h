@@ -11,9 +11,9 @@
 
 #include "absl/status/statusor.h"
 #include "stampede/core/process/sabotage.h"
-#include "stampede/hunt/executor.h"
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/internal/verdict.h"
+#include "stampede/replay/process/runner.h"
 
 namespace stampede::internal {
 
@@ -40,7 +40,7 @@ struct SabotageHunt {
 // One hunt for each kind, or only for choices.sabotage if that is set. Each hunt has the runs of
 // `plan` and an equal part of its time. `on_hunt`, unless empty, gets each result at once.
 absl::StatusOr<std::vector<SabotageHunt>> AuditWithSabotage(
-    const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Executor& executor,
+    const ProtocolDriver& protocol, RunChoices choices, HuntPlan plan, const Runner& runner,
     const std::atomic<bool>& stop, const std::function<void(const SabotageHunt&)>& on_hunt = {});
 
 // Sabotage that went unnoticed counts as a violation. It is undecided if it never struck, if no run

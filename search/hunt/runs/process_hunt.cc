@@ -269,7 +269,7 @@ class ProcessHunt {
       return AddUnfinished({run, seed, death.step, death.at, again->how});
     }
     if (death.from_outside && !again.has_value()) {
-      const auto made = internal::ReadResult<RunExecutor::OneRun>(alone->value);
+      const auto made = internal::ReadResult<Runner::OneRun>(alone->value);
       if (!made.ok()) return AddUnfinished({run, seed, death.step, death.at, death.how});
       result_.made.Add({run, run + 1});
       result_.totals.Add(made->totals);
@@ -323,8 +323,8 @@ class ProcessHunt {
     const auto make_run = [&] {
       const auto worker = new_worker_();
       const RunOutcome outcome = worker->Run(seed);
-      const RunExecutor::OneRun made{outcome, worker->totals()};
-      return internal::ResultText(absl::StatusOr<RunExecutor::OneRun>(made));
+      const Runner::OneRun made{outcome, worker->totals()};
+      return internal::ResultText(absl::StatusOr<Runner::OneRun>(made));
     };
     return Call(make_run, std::move(fatal_steps));
   }
@@ -333,7 +333,7 @@ class ProcessHunt {
   RunOutcome OutcomeWithout(const Death& death, std::uint64_t seed) const {
     const auto again = MakeAlone(seed, {death.AsFatalStep(1)});
     if (again.ok() && !again->stopped && !again->death.has_value()) {
-      auto made = internal::ReadResult<RunExecutor::OneRun>(again->value);
+      auto made = internal::ReadResult<Runner::OneRun>(again->value);
       if (made.ok() && made->outcome.violation.has_value()) return std::move(made->outcome);
     }
     return death.AsOutcome();
@@ -421,39 +421,33 @@ void FitPlanTo(const SeededRuns& runs, HuntPlan& plan) {
 }
 
 absl::StatusOr<HuntResult> HuntWith(
-    const RunExecutor& executor, HuntPlan plan, const SeededRuns& runs,
-    const std::atomic<bool>& stop, const std::function<void(const HuntProgress&)>& progress,
-    std::chrono::milliseconds interval,
+    const Runner& runner, HuntPlan plan, const SeededRuns& runs, const std::atomic<bool>& stop,
+    const std::function<void(const HuntProgress&)>& progress, std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer) {
   FitPlanTo(runs, plan);
-  const auto new_worker = [&runs, forks = plan.shares_starts && !executor.in_process()] {
+  const auto new_worker = [&runs, forks = plan.shares_starts && !runner.in_process()] {
     return forks ? std::make_unique<ForkingWorker>(runs) : runs.NewWorker();
   };
-  if (!executor.in_process()) {
-    return HuntInProcesses(plan, *executor.children(), new_worker, stop, progress, interval,
+  if (!runner.in_process()) {
+    return HuntInProcesses(plan, *runner.children(), new_worker, stop, progress, interval,
                            new_peer);
   }
   const auto peer = new_peer ? new_peer() : nullptr;
   return Hunt(plan, new_worker, stop, progress, interval, peer.get());
 }
 
-std::optional<RunDifference> LocateInChild(
-    const Nondeterminism& found, const SeededRuns& runs, const ChildLimits& limits,
+std::optional<RunDifference> LocateWith(
+    const Runner& runner, const Nondeterminism& found, const SeededRuns& runs,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer,
     const std::function<bool()>& stop) {
   using Difference = std::optional<RunDifference>;
+  const auto locate = [&](const Runner&) {
+    const auto peer = new_peer ? new_peer() : nullptr;
+    return absl::StatusOr<Difference>(Locate(found.run_seed, found.where, runs, peer.get()));
+  };
   CallOptions options;
-  options.limits = limits;
   options.stop = stop;
-  const auto called = CallInChild(
-      [&] {
-        const auto peer = new_peer ? new_peer() : nullptr;
-        return internal::ResultText(
-            absl::StatusOr<Difference>(Locate(found.run_seed, found.where, runs, peer.get())));
-      },
-      options);
-  if (!called.ok()) return std::nullopt;
-  return internal::ReadResult<Difference>(called->value).value_or(std::nullopt);
+  return runner.Supervise<Difference>(locate, options).value_or(std::nullopt);
 }
 
 }  // namespace stampede

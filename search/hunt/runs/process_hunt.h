@@ -35,17 +35,16 @@ absl::StatusOr<HuntResult> HuntInProcesses(
 // Sets the fields of `plan` that follow from `runs`. They decide which run seed each run has.
 void FitPlanTo(const SeededRuns& runs, HuntPlan& plan);
 
-// Calls FitPlanTo(), and then HuntInProcesses() or Hunt(), as `executor` says.
+// Calls FitPlanTo(), and then HuntInProcesses() or Hunt(), as `runner` says.
 absl::StatusOr<HuntResult> HuntWith(
-    const RunExecutor& executor, HuntPlan plan, const SeededRuns& runs,
-    const std::atomic<bool>& stop, const std::function<void(const HuntProgress&)>& progress,
-    std::chrono::milliseconds interval,
+    const Runner& runner, HuntPlan plan, const SeededRuns& runs, const std::atomic<bool>& stop,
+    const std::function<void(const HuntProgress&)>& progress, std::chrono::milliseconds interval,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer = {});
 
-// Calls Locate() (hunt/runs/determinism.h) in a child. Returns nullopt if the child dies or `stop`
-// returns true. The child calls `new_peer`, unless empty, to create its peer.
-std::optional<RunDifference> LocateInChild(
-    const Nondeterminism& found, const SeededRuns& runs, const ChildLimits& limits,
+// Calls Locate() (hunt/runs/determinism.h). Returns nullopt if a child dies or `stop` returns true.
+// `new_peer`, unless empty, creates the peer.
+std::optional<RunDifference> LocateWith(
+    const Runner& runner, const Nondeterminism& found, const SeededRuns& runs,
     const std::function<std::unique_ptr<DeterminismPeer>()>& new_peer,
     const std::function<bool()>& stop = [] { return false; });
 

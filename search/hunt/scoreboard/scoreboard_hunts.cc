@@ -41,15 +41,15 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
                   const std::function<void(std::uint64_t events)>& progress) {
   constexpr std::chrono::milliseconds kInterval{100};
   const auto& [defect, runs] = plan.defects[DefectOf(plan, dealt)];
-  const RunExecutor executor(plan.limits, plan.in_process);
+  const Runner runner = plan.in_process ? Runner() : Runner(plan.limits);
   HuntPlan hunt;
   hunt.seed = ScoreboardHuntSeed(plan.seed, dealt / plan.defects.size());
   hunt.most_events = plan.cap;
   hunt.repeat_every = 0;  // repeats would cost time; the finding is repeated below
-  const int makes_runs = executor.in_process() ? RUSAGE_SELF : RUSAGE_CHILDREN;
+  const int makes_runs = runner.in_process() ? RUSAGE_SELF : RUSAGE_CHILDREN;
   const auto time_before = internal::ProcessorTime(makes_runs);
   const auto result = HuntWith(
-      executor, hunt, *runs, stop, [&](const HuntProgress& now) { progress(now.totals.events); },
+      runner, hunt, *runs, stop, [&](const HuntProgress& now) { progress(now.totals.events); },
       kInterval);
   const auto time = internal::ProcessorTime(makes_runs) - time_before;
   MadeHunt made;
@@ -75,7 +75,7 @@ MadeHunt MakeHunt(const ScoreboardPlan& plan, std::uint64_t dealt, const std::at
     made.sample.run_seed = found.seed;
     // If a step ended the process, the hunt has already repeated the run alone.
     if (IsFatal(found.violation->invariant)) return made;
-    const auto again = executor.MakeRun(*runs, found.seed);
+    const auto again = runner.MakeRun(*runs, found.seed);
     if (!again.ok() || again->outcome != found) {
       unsound(found.seed, "gave a different result when repeated");
     }

@@ -18,8 +18,8 @@ namespace {
 
 class BaselineProcess final : public Baseline {
  public:
-  BaselineProcess(internal::BuildSetup setup, const ChosenRuns* chosen, const RunExecutor& executor)
-      : old_(std::move(setup), executor), chosen_(chosen) {}
+  BaselineProcess(internal::BuildSetup setup, const ChosenRuns* chosen, const Runner& runner)
+      : old_(std::move(setup), runner), chosen_(chosen) {}
 
   absl::Status Check(const ProtocolRegistry& protocols) {
     absl::Status first;
@@ -199,7 +199,7 @@ absl::StatusOr<std::unique_ptr<Baseline>> StartBaseline(const std::string& comma
                                                         std::vector<internal::Caveat>& caveats) {
   if (command.empty()) return nullptr;
   auto baseline = std::make_unique<BaselineProcess>(
-      SetupOfBuilds(command, context, chosen, children), chosen, children.executor());
+      SetupOfBuilds(command, context, chosen, children), chosen, children.runner());
   const absl::Status status = baseline->Check(context.protocols);
   if (status.ok()) return baseline;
   if (!absl::IsFailedPrecondition(status)) return status;

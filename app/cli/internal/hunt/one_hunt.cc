@@ -62,7 +62,7 @@ class OneHunt {
       : options_(options),
         program_(options.context.program),
         chosen_(*options.chosen),
-        executor_(options.children.executor()),
+        runner_(options.children.runner()),
         baseline_(baseline),
         reporter_(program_, chosen_, options.children, ShrinkLimitsOf(options, baseline)),
         plan_(options.plan),
@@ -110,12 +110,10 @@ class OneHunt {
     recorder.Demand(options_.required, options_.possible_faults);
     recorder.NoteDisabled(chosen_.runs->disabled());
     recorder.SetConditions(Conditions());
-    FindingGroups stories({.driver = chosen_.protocol,
-                           .runs = chosen_.runs.get(),
+    FindingGroups stories({.runs = chosen_.runs.get(),
                            .options = reporter_.options(),
-                           .limits = options_.children.limits(),
+                           .runner = runner_,
                            .folder = folder_.get(),
-                           .in_process = executor_.in_process(),
                            .most = folder_ == nullptr && options_.human() && options_.corpus.empty()
                                        ? kMostReported
                                        : ~std::size_t{0}});
@@ -258,8 +256,8 @@ class OneHunt {
       line_.Update([&](auto elapsed) { return ShowProgress(now, elapsed, *chosen_.protocol); });
     };
     const auto make_runs = [&](const HuntPlan& plan, const auto& on_progress) {
-      return executor_.Hunt(plan, *chosen_.runs, ListenForInterrupts(), on_progress,
-                            kProgressInterval, [this] { return NewPeer(); });
+      return HuntWith(runner_, plan, *chosen_.runs, ListenForInterrupts(), on_progress,
+                      kProgressInterval, [this] { return NewPeer(); });
     };
     const auto on_judging = [&] {
       line_.Update([](auto) { return std::string("Comparing failures with the baseline"); });
@@ -293,7 +291,7 @@ class OneHunt {
     CallOptions call;
     call.known_violation =
         result.findings.empty() ? "" : result.findings.front().outcome.violation->invariant;
-    const auto recorded = executor_.Call(record, call);
+    const auto recorded = runner_.Call(record, call);
     if (!recorded.ok()) return recorded.status();
     if (recorded->death.has_value()) {
       return absl::UnavailableError(options_.history + ": " +
@@ -336,7 +334,7 @@ class OneHunt {
       const bool is_doubtful = std::ranges::any_of(rows_, [&](const FailureRow& row) {
         return group.report.run.has_value() && row.doubtful.contains(*group.report.run);
       });
-      if (!is_doubtful) Note(corpus_.Add(group.report, *chosen_.runs, executor_));
+      if (!is_doubtful) Note(corpus_.Add(group.report, *chosen_.runs, runner_));
       auto first = baseline_ == nullptr ? Baseline::FirstDifference()
                                         : baseline_->FirstDifferenceIn(group.report);
       for (const FailureRow& row : rows_) {
@@ -374,7 +372,7 @@ class OneHunt {
     if (chosen_.choices.defect.empty()) return false;
     for (const HuntGroup& each : groups) {
       const std::string text = internal::SayIfDefectIsNeedless(
-          *chosen_.runs, each.group.run_seed, each.group.invariant, executor_,
+          *chosen_.runs, each.group.run_seed, each.group.invariant, runner_,
           each.report.has_value() ? each.report->outcome.steps : 0);
       if (!text.empty())
         needless_.push_back(MakeCaveat(internal::CaveatKind::kNeedlessDefect, {text}));
@@ -389,7 +387,7 @@ class OneHunt {
         OpenRunsOf(program_, options_.context.protocols, std::string(chosen_.protocol->name()),
                    chosen_.choice_options + " --guarantees " + ShellWord(note.subject), "");
     if (!chosen.ok()) return chosen.status();
-    const auto made = executor_.MakeRun(*chosen->runs, note.run_seed);
+    const auto made = runner_.MakeRun(*chosen->runs, note.run_seed);
     if (!made.ok() || !made->outcome.violation.has_value()) return made.status();
     const FindingReporter reporter(program_, *chosen, options_.children,
                                    ShrinkLimitsOf(options_, nullptr));
@@ -413,8 +411,8 @@ class OneHunt {
   // Prints the summary, and returns the exit code.
   int Conclude(HuntSummary& summary) const {
     if (const auto found = summary.nondeterministic(); !found.empty()) {
-      summary.difference = executor_.Locate(
-          found.front(), *chosen_.runs, [this] { return NewPeer(); },
+      summary.difference = LocateWith(
+          runner_, found.front(), *chosen_.runs, [this] { return NewPeer(); },
           [] { return ListenForInterrupts().load(); });
     }
     const internal::Verdict verdict =
@@ -471,7 +469,7 @@ class OneHunt {
   const HuntArguments& options_;
   const Program& program_;
   const ChosenRuns& chosen_;
-  const Executor executor_;
+  const Runner runner_;
   Baseline* const baseline_;
   FindingReporter reporter_;
   HuntPlan plan_;

@@ -1,9 +1,7 @@
-#include "stampede/hunt/files/folders.h"
+#include "stampede/hunt/files/report_folder.h"
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
@@ -11,6 +9,7 @@
 #include <unistd.h>
 #include <vector>
 
+#include "stampede/core/process/folders.h"
 #include "stampede/core/process/system_call.h"
 
 namespace stampede::internal {
@@ -25,35 +24,6 @@ bool IsOfReport(const std::string& name) {
 }
 
 }  // namespace
-
-absl::Status MakeFolder(const std::string& path) {
-  std::error_code error;
-  if (path.empty() || fs::is_directory(path, error)) return absl::OkStatus();
-  const std::string above = fs::path(path).parent_path().string();
-  if (above != path) {
-    if (auto status = MakeFolder(above); !status.ok()) return status;
-  }
-  if (mkdir(path.c_str(), 0777) == 0) return SyncFolder(above);
-  if (errno == EEXIST && fs::is_directory(path, error)) return absl::OkStatus();
-  return SystemError("cannot create the directory " + path);
-}
-
-absl::StatusOr<std::string> MakeTemporaryFolder() {
-  std::error_code error;
-  const fs::path above = fs::temp_directory_path(error);
-  std::string path = (error ? fs::path("/tmp") : above) / "stampede-XXXXXX";
-  if (mkdtemp(path.data()) == nullptr) return SystemError("cannot create " + path);
-  return path;
-}
-
-absl::Status SyncFolder(const std::string& path) {
-  const std::string folder = path.empty() ? "." : path;
-  const FileDescriptor opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  // The folder may be writable but not readable, and some file systems have nothing to sync.
-  if (!opened.is_open() || fsync(opened.get()) == 0 || errno == EINVAL || errno == EROFS)
-    return absl::OkStatus();
-  return SystemError("cannot write " + folder);
-}
 
 absl::Status RefuseLinks(const std::string& path) {
   struct stat found {};
@@ -71,17 +41,6 @@ absl::Status RefuseLinks(const std::string& path) {
   }
   if (!error) return absl::OkStatus();
   return absl::InvalidArgumentError("cannot read " + path + ": " + error.message());
-}
-
-std::vector<std::string> NamesIn(const std::string& folder, std::error_code& error) {
-  std::vector<std::string> names;
-  for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
-    names.push_back(entry->path().filename().string());
-  }
-  if (error == std::errc::no_such_file_or_directory) error.clear();
-  std::sort(names.begin(), names.end());
-  return names;
 }
 
 absl::Status PutReport(const std::string& draft, const std::string& place) {
