@@ -1,5 +1,5 @@
 stampede_library(core PIC
-  HEADERS process/folders.h
+  HEADERS
     connectivity.h disk.h effects.h enum_names.h fields.h fingerprint.h hash.h keyed_random.h observation.h protocol.h
     replica_summary.h shared_map.h show.h versions.h calls/calls.h calls/object_store.h contract/adapter_traits.h
     contract/aim.h contract/check.h contract/clock_bounds.h contract/cluster.h contract/defect.h
@@ -10,18 +10,18 @@ stampede_library(core PIC
     contract/unlisted_member.h contract/violation.h groups/layout.h kv/service.h lies/change_one_field.h
     log/shared_log.h parts/composed.h parts/composed_promises.h parts/composed_step.h parts/composed_types.h
     parts/defects_with_parts.h parts/forward.h parts/part.h parts/part_members.h parts/part_names.h process/caveats.h
-    process/check.h process/fault_hits.h process/inherited_state.h process/run_position.h process/sabotage.h
-    process/system_call.h text/log_line.h text/message_text.h text/node_language.h text/number_text.h
-    text/plain_text.h text/setting_info.h text/suggest.h text/time_text.h text/unnamed.h values/disk_edit.h
-    values/field_type.h values/kinds.h values/node_id.h values/number.h values/payload.h values/readable.h
-    values/ref.h values/same_bits.h values/shared_rows.h values/time.h values/type_name.h values/value_reader.h
-    values/value_writer.h values/visit.h wire/bytes.h wire/frame.h wire/older.h wire/record.h wire/schema.h
-    wire/wire.h
-  SOURCES process/folders.cc
+    process/check.h process/fault_hits.h process/folders.h process/inherited_state.h process/run_position.h
+    process/sabotage.h process/system_call.h text/log_line.h text/message_text.h text/node_language.h
+    text/number_text.h text/plain_text.h text/setting_info.h text/suggest.h text/time_text.h text/unnamed.h
+    values/disk_edit.h values/field_type.h values/kinds.h values/node_id.h values/number.h values/payload.h
+    values/readable.h values/ref.h values/same_bits.h values/shared_rows.h values/time.h values/type_name.h
+    values/value_reader.h values/value_writer.h values/visit.h wire/bytes.h wire/frame.h wire/older.h wire/record.h
+    wire/schema.h wire/wire.h
+  SOURCES
     connectivity.cc show.cc contract/group_promises.cc contract/liveness_bound.cc contract/progress.cc
     contract/slips.cc groups/layout.cc groups/layout_text.cc parts/defects_with_parts.cc process/check.cc
-    process/fault_hits.cc process/run_position.cc text/log_line.cc text/node_language.cc text/plain_text.cc
-    text/time_text.cc text/unnamed.cc values/node_id.cc
+    process/fault_hits.cc process/folders.cc process/run_position.cc text/log_line.cc text/node_language.cc
+    text/plain_text.cc text/time_text.cc text/unnamed.cc values/node_id.cc
   DEPENDS
     absl::inlined_vector absl::status absl::statusor absl::strings)
 

@@ -7,8 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/text/json_scanner.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/replay/driver/step_text.h"
+#include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/internal/json_spans.h"
 
 namespace stampede::internal {
@@ -53,6 +55,12 @@ FieldDifference ChangeOfField(const std::string& name, const Json& before, const
   while (!absl::ascii_isascii(static_cast<unsigned char>(first[from])) && from > 0) --from;
   return {name, "..." + Clipped(first.substr(from), 2 * kContext),
           "..." + Clipped(second.substr(from), 2 * kContext)};
+}
+
+// The elements of a list share its name.
+std::string FieldNameOf(const std::string& effect, const JsonDifference& place) {
+  if (place.parent == nullptr) return effect;
+  return FieldNameOf(effect, *place.parent) + (place.key.empty() ? "" : "." + Unquoted(place.key));
 }
 
 std::string ShapeOf(const std::string& name, const Json& object) {
@@ -279,9 +287,24 @@ void StepComparer::CompareLoneKey(Side side, const std::string& owner, const std
                     side == kAfter ? ShortJson(value) : "nothing"});
 }
 
-void StepComparer::CompareValues(const std::string& name, const Json& before, const Json& after,
+JsonWalk StepComparer::CompareAt(const std::string& effect, const JsonDifference& place,
                                  std::vector<FieldDifference>& fields) {
-  if (fields.size() >= kMaxChangedFields || before == after || IsIgnored(name)) return;
+  const auto parse = [](std::string_view json) { return ParseJson(json).value_or(Json()); };
+  if (fields.size() >= kMaxChangedFields) return JsonWalk::kStop;
+  if (place.name() == kBytesDigest && !place.before.empty() &&
+      WithoutDigest(parse(place.parent->before)) != WithoutDigest(parse(place.parent->after)))
+    return JsonWalk::kPast;
+  if (place.before.empty() || place.after.empty()) {
+    const Side side = place.after.empty() ? kBefore : kAfter;
+    CompareLoneKey(side, FieldNameOf(effect, *place.parent), Unquoted(place.key),
+                   parse(side == kBefore ? place.before : place.after),
+                   parse(side == kBefore ? place.parent->after : place.parent->before), fields);
+    return JsonWalk::kPast;
+  }
+  const std::string name = FieldNameOf(effect, place);
+  const Json before = parse(place.before);
+  const Json after = parse(place.after);
+  if (before == after || IsIgnored(name)) return JsonWalk::kPast;
   // A variant is an object with one key, the name of its type.
   const bool are_objects = before.is_object() && after.is_object();
   const bool are_other_types = are_objects && before.size() == 1 && after.size() == 1 &&
@@ -291,24 +314,21 @@ void StepComparer::CompareValues(const std::string& name, const Json& before, co
       before.contains("bytes") != after.contains("bytes")) {
     if (!IsIgnored(name + ".bytes"))
       fields.push_back(ChangeOfField(name + ".bytes", before, after));
-  } else if (are_objects && !are_other_types) {
-    for (const auto& [key, value] : before.items()) {
-      if (key == kBytesDigest && WithoutDigest(before) != WithoutDigest(after)) continue;
-      const auto other = after.find(key);
-      other == after.end() ? CompareLoneKey(kBefore, name, key, value, after, fields)
-                           : CompareValues(name + "." + key, value, *other, fields);
-    }
-    for (const auto& [key, value] : after.items()) {
-      if (!before.contains(key)) CompareLoneKey(kAfter, name, key, value, before, fields);
-    }
-  } else if (!before.is_array() || !after.is_array()) {
+  } else if (!place.has_parts() || are_other_types) {
     fields.push_back(ChangeOfField(name, before, after));
-  } else if (before.size() != after.size()) {
+  } else if (!are_objects && before.size() != after.size()) {
     fields.push_back({name + ".size", std::to_string(before.size()), std::to_string(after.size())});
   } else {
-    for (std::size_t i = 0; i < before.size(); ++i)
-      CompareValues(name, before[i], after[i], fields);
+    return JsonWalk::kInto;
   }
+  return JsonWalk::kPast;
+}
+
+void StepComparer::CompareValues(const std::string& name, const Json& before, const Json& after,
+                                 std::vector<FieldDifference>& fields) {
+  if (before == after) return;
+  WalkDifferences(JsonLine(before), JsonLine(after),
+                  [&](const JsonDifference& place) { return CompareAt(name, place, fields); });
 }
 
 std::optional<BehaviorDifference> StepComparer::Compare(const Json& before, const Json& after) {

@@ -14,6 +14,7 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/groups/layout.h"
 #include "stampede/core/text/json.h"
+#include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/run_difference.h"
 #include "stampede/sim/step_view.h"
 
@@ -82,6 +83,8 @@ class StepComparer {
   std::vector<Effect> EffectsOf(const Json& step);
   bool IsIgnored(const std::string& name);
   void Count(Side side, const std::string& name, const Json& value);
+  JsonWalk CompareAt(const std::string& effect, const JsonDifference& place,
+                     std::vector<FieldDifference>& fields);
   void CompareValues(const std::string& name, const Json& before, const Json& after,
                      std::vector<FieldDifference>& fields);
   void CompareLoneKey(Side side, const std::string& owner, const std::string& key,

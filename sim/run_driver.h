@@ -9,6 +9,7 @@
 
 namespace stampede {
 
+class CheckedRun;
 class RunObserver;
 
 // What a driver did in one call of Next().
@@ -25,9 +26,9 @@ class RunDriver {
   virtual ~RunDriver() = default;
   virtual std::unique_ptr<RunDriver> Clone() const = 0;  // for forks
   // Called each time before the World advances by itself.
-  virtual DriverAct Next(RunControl& run) = 0;
+  virtual DriverAct Next(CheckedRun& run) = 0;
   // Called after each step of a node, when its effects have left, and possibly in between.
-  virtual void AfterStep(RunControl& /*run*/) {}
+  virtual void AfterStep(CheckedRun& /*run*/) {}
   // Whether the run ends when the driver is done, rather than when the checks are settled.
   virtual bool in_charge() const { return false; }
 };

@@ -36,6 +36,7 @@ bool JsonScanner::Next(char opener) {
 std::string_view JsonScanner::Key() {
   SkipSpace();
   const std::size_t begin = at_;
+  if (!text_.substr(at_).starts_with('"')) Fail("a key in quotes");
   SkipString();
   const std::string_view key = text_.substr(begin, at_ - begin);
   SkipSpace();
@@ -47,6 +48,15 @@ std::string_view JsonScanner::Value() {
   const std::size_t begin = at_;
   SkipValue(0);
   return ok() ? text_.substr(begin, at_ - begin) : "";
+}
+
+std::string_view JsonScanner::Word() {
+  SkipSpace();
+  const std::size_t begin = at_;
+  SkipWhile([](unsigned char byte) {
+    return absl::ascii_isalnum(byte) || byte == '-' || byte == '+' || byte == '.';
+  });
+  return text_.substr(begin, at_ - begin);
 }
 
 bool JsonScanner::End() {

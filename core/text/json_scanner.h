@@ -1,5 +1,10 @@
 // Splits JSON into parts without building a tree. The parts stay as they were written, so no number
 // is rounded, and each has its place in the text. Link stampede::json.
+//
+// This is the only JSON parser of our own. Nodes send, and histories hold, what no library reads
+// together: integers of any size, lone surrogates, NaN, and bytes that are not UTF-8. nlohmann/json
+// and simdjson's DOM refuse those, and simdjson's On-Demand does not check the values that it
+// skips. Neither says where in a text with comments a value stands.
 #ifndef STAMPEDE_CORE_TEXT_JSON_SCANNER_H_
 #define STAMPEDE_CORE_TEXT_JSON_SCANNER_H_
 
@@ -28,10 +33,15 @@ class JsonScanner {
   std::string_view Key();
   // The whole of the next value.
   std::string_view Value();
+  // The next letters, digits, signs and points, for a caller who accepts more than JSON's numbers.
+  std::string_view Word();
   // Returns whether the text has ended without an error.
   bool End();
 
   bool ok() const { return expected_.empty(); }
+  // How much it has read. After an error, that is the place of the error.
+  std::size_t place() const { return at_; }
+  const std::string& expected() const { return expected_; }
   // "expected a value at byte 7". REQUIRES: !ok().
   std::string Error() const;
 

@@ -1,18 +1,14 @@
-// Normalizes text files that have byte-order marks, UTF-16 or UTF-32, or other line ends than LF.
+// Turns the bytes of a text file into UTF-8 with LF line ends.
 #ifndef STAMPEDE_CORE_TEXT_PLAIN_TEXT_H_
 #define STAMPEDE_CORE_TEXT_PLAIN_TEXT_H_
 
-#include <cstdint>
+#include <cstddef>
 #include <string>
 #include <string_view>
 
-#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
 namespace stampede {
-
-// Appends a code point.
-void AddUtf8(std::uint32_t letter, std::string& text);
 
 // The start of the UTF-8 letter that holds byte `at`: a text can be cut there. At most text.size().
 inline std::size_t StartOfLetter(std::string_view text, std::size_t at) {
@@ -21,19 +17,20 @@ inline std::size_t StartOfLetter(std::string_view text, std::size_t at) {
   return at;
 }
 
-// Converts the bytes of a text file to UTF-8 with LF line ends:
-// - UTF-16 and UTF-32 become UTF-8. They are detected by a byte-order mark, or by the NULs among
-//   the first four bytes (RFC 4627, section 3).
-// - Byte-order marks are removed, including marks between concatenated files.
-// - CRLF becomes LF, and so does CR in a file without LF. Quoted cells of a table are unchanged.
-// - NULs and Ctrl-Z at the end are removed.
-// All other bytes stay, even invalid UTF-8. Invalid UTF-16 or UTF-32 is an error.
-//
-// A text that is already plain is scanned but not copied.
-absl::Status MakePlain(std::string& text);
+// Each of these returns a view of its argument if that needs no change, and else one of `copy`.
 
-// Like MakePlain, but leaves `text` unchanged. The result is a view of `text` or of `copy`.
-absl::StatusOr<std::string_view> PlainText(std::string_view text, std::string& copy);
+// A file is UTF-8, or UTF-16 with a byte-order mark. Removes the mark, and the NULs or Ctrl-Z with
+// which a crash or an old tool ends a file. Bytes that are not UTF-8 are left to the file's reader.
+absl::StatusOr<std::string_view> DecodedText(std::string_view bytes, std::string& copy);
+
+// Replaces CR, CRLF and the CR CR LF of Python's csv module on Windows with LF. Removes the
+// byte-order marks between concatenated files.
+std::string_view WithLineFeeds(std::string_view text, std::string& copy);
+
+// Both.
+absl::StatusOr<std::string_view> PlainText(std::string_view bytes, std::string& copy);
+
+inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // in UTF-8
 
 }  // namespace stampede
 

@@ -24,7 +24,7 @@ stampede_library(histories
   DEPENDS
     stampede::invariants absl::flat_hash_map absl::status absl::statusor Threads::Threads
   PRIVATE_DEPENDS
-    stampede::json)
+    stampede::json absl::time)
 
 # Programs that link stampede::invariants include headers whose content is here.
 target_link_libraries(stampede_invariants INTERFACE stampede_histories)

@@ -695,15 +695,19 @@ using LinesReader =
 // Calls `read` with the text in UTF-8, with one event on each line.
 absl::StatusOr<RecordedHistory> ReadAsLines(std::string_view text, const ReadOptions& options,
                                             LinesReader read) {
+  std::string decoded_copy;
+  const auto decoded = DecodedText(text, decoded_copy);
+  if (!decoded.ok()) return decoded.status();
   const auto read_lines = [&](std::string_view lines) -> absl::StatusOr<RecordedHistory> {
     const auto format = options.format.has_value() ? *options.format : GuessFormat(lines, options);
-    return format.ok() ? read(lines, *format) : format.status();
+    if (!format.ok()) return format.status();
+    // In a quoted cell, a line end is a part of the value.
+    return read(*format == HistoryFormat::kCsv ? *decoded : lines, *format);
   };
   std::string copy;
-  const auto plain = PlainText(text, copy);
-  if (!plain.ok()) return plain.status();
-  const std::optional<std::string> unwrapped = Unwrapped(*plain);
-  text = unwrapped.has_value() ? *unwrapped : *plain;
+  const std::string_view plain = WithLineFeeds(*decoded, copy);
+  const std::optional<std::string> unwrapped = Unwrapped(plain);
+  text = unwrapped.has_value() ? *unwrapped : plain;
   const std::optional<std::string> elements = WithElementsAsLines(text);
   if (!elements.has_value()) return read_lines(text);
   auto recorded = read_lines(*elements);

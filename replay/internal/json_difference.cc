@@ -1,90 +1,101 @@
 #include "stampede/replay/internal/json_difference.h"
 
-#include <functional>
-
 #include "stampede/core/text/json.h"
+#include "stampede/replay/internal/json_spans.h"
 
 namespace stampede {
 namespace {
 
-// Gets each leaf that differs, until it returns false. `path` is a list of keys and indices. A null
-// pointer means that the value is absent.
-using DifferenceVisitor = std::function<bool(const Json& path, const Json* a, const Json* b)>;
+using report::JsonSpan;
 
-// Each function returns false once the visitor has.
-class Comparison {
- public:
-  explicit Comparison(DifferenceVisitor visit) : visit_(std::move(visit)) {}
-
-  // REQUIRES: the values differ.
-  bool Compare(const Json* a, const Json* b) {
-    if (a != nullptr && b != nullptr) {
-      if (a->is_object() && b->is_object()) return CompareObjects(*a, *b);
-      if (a->is_array() && b->is_array()) return CompareLists(*a, *b);
-    }
-    return visit_(path_, a, b);
+// The part at `likely` is tried first: the fields of a struct stay where they are.
+std::string_view FindMember(const std::vector<JsonSpan>& parts, std::string_view key,
+                            std::size_t& likely) {
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const std::size_t place = (likely + i) % parts.size();
+    if (parts[place].key != key) continue;
+    likely = place + 1;
+    return parts[place].value;
   }
-
- private:
-  bool CompareObjects(const Json& a, const Json& b) {
-    for (const auto& [key, value] : a.items()) {
-      const auto other = b.find(key);
-      if (!CompareAt(key, &value, other == b.end() ? nullptr : &*other)) return false;
-    }
-    for (const auto& [key, value] : b.items()) {
-      if (!a.contains(key) && !CompareAt(key, nullptr, &value)) return false;
-    }
-    return true;
-  }
-
-  bool CompareLists(const Json& a, const Json& b) {
-    for (std::size_t i = 0; i < a.size(); ++i) {
-      if (!CompareAt(i, &a[i], i < b.size() ? &b[i] : nullptr)) return false;
-    }
-    for (std::size_t i = a.size(); i < b.size(); ++i) {
-      if (!CompareAt(i, nullptr, &b[i])) return false;
-    }
-    return true;
-  }
-
-  template <class KeyOrIndex>
-  bool CompareAt(const KeyOrIndex& step, const Json* a, const Json* b) {
-    if (a != nullptr && b != nullptr && *a == *b) return true;
-    path_.push_back(step);
-    const bool goes_on = Compare(a, b);
-    path_.erase(path_.size() - 1);
-    return goes_on;
-  }
-
-  const DifferenceVisitor visit_;
-  Json path_ = Json::array();
-};
-
-// "/effects/0/delay".
-std::string TextOfPath(const Json& path) {
-  std::string text;
-  for (const Json& step : path) {
-    text += "/" + (step.is_string() ? step.get<std::string>() : JsonLine(step));
-  }
-  return text;
+  return "";
 }
 
-std::string TextOfLeaf(const Json* json, std::size_t width) {
-  if (json == nullptr) return "nothing";
-  std::string text = JsonLine(*json);
-  return text.size() > width ? text.substr(0, width - 3) + "..." : text;
+// Returns false after kStop.
+bool WalkFrom(const JsonDifference& here,
+              absl::FunctionRef<JsonWalk(const JsonDifference&)> visit) {
+  if (here.before == here.after) return true;
+  if (const JsonWalk next = visit(here); next != JsonWalk::kInto) return next == JsonWalk::kPast;
+  const std::vector<JsonSpan> before = report::PartsOfJson(here.before);
+  const std::vector<JsonSpan> after = report::PartsOfJson(here.after);
+  const bool is_list = here.after[0] == '[';
+  std::size_t likely = 0;
+  for (std::size_t i = 0; i < after.size(); ++i) {
+    const std::string_view old = !is_list            ? FindMember(before, after[i].key, likely)
+                                 : i < before.size() ? before[i].value
+                                                     : "";
+    if (!WalkFrom({&here, after[i].key, i, old, after[i].value}, visit)) return false;
+  }
+  for (std::size_t n = 0; n < before.size(); ++n) {
+    const std::size_t i = is_list ? before.size() - 1 - n : n;
+    const bool is_gone =
+        is_list ? i >= after.size() : FindMember(after, before[i].key, likely).empty();
+    if (is_gone && !WalkFrom({&here, before[i].key, i, before[i].value, ""}, visit)) return false;
+  }
+  return true;
+}
+
+void AppendPathAsJson(const JsonDifference& place, std::string& text) {
+  if (place.parent == nullptr) return;
+  AppendPathAsJson(*place.parent, text);
+  if (place.parent->parent != nullptr) text += ',';
+  place.key.empty() ? text += std::to_string(place.index) : text += place.key;
 }
 
 }  // namespace
 
+bool JsonDifference::has_parts() const {
+  return (before.starts_with('{') || before.starts_with('[')) && after.starts_with(before[0]);
+}
+
+std::string JsonDifference::name() const {
+  return key.empty() ? std::to_string(index) : std::string(key.substr(1, key.size() - 2));
+}
+
+std::string JsonDifference::Path(char separator) const {
+  if (parent == nullptr) return "";
+  return parent->parent == nullptr ? name() : parent->Path(separator) + separator + name();
+}
+
+void WalkDifferences(std::string_view before, std::string_view after,
+                     absl::FunctionRef<JsonWalk(const JsonDifference&)> visit) {
+  WalkFrom({nullptr, "", 0, before, after}, visit);
+}
+
+std::string StateChangesText(std::string_view before, std::string_view now) {
+  std::string text = "[";
+  WalkDifferences(before, now, [&](const JsonDifference& place) {
+    if (place.has_parts()) return JsonWalk::kInto;
+    AppendPathAsJson(place, text += text.size() == 1 ? "[[" : ",[[");
+    text.append(place.after.empty() ? "]" : "],").append(place.after).append("]");
+    return JsonWalk::kPast;
+  });
+  return text + "]";
+}
+
 std::vector<FieldDifference> FieldDifferences(const Json& a, const Json& b, std::size_t most,
                                               std::size_t width) {
+  const auto show = [width](std::string_view json) {
+    if (json.empty()) return std::string("nothing");
+    return json.size() > width ? std::string(json.substr(0, width - 3)) + "..." : std::string(json);
+  };
   std::vector<FieldDifference> fields;
-  if (most == 0 || a == b) return fields;
-  Comparison([&](const Json& path, const Json* first, const Json* second) {
-    fields.push_back({TextOfPath(path), TextOfLeaf(first, width), TextOfLeaf(second, width)});
-    return fields.size() < most;
-  }).Compare(&a, &b);
+  WalkDifferences(JsonLine(a), JsonLine(b), [&](const JsonDifference& place) {
+    if (fields.size() >= most) return JsonWalk::kStop;
+    if (place.has_parts()) return JsonWalk::kInto;
+    fields.push_back({(place.parent == nullptr ? "" : "/") + place.Path('/'), show(place.before),
+                      show(place.after)});
+    return JsonWalk::kPast;
+  });
   return fields;
 }
 

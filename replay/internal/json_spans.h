@@ -32,11 +32,6 @@ std::string PlainValue(std::string_view json);
 // The same for any JSON object or list. Other text is returned as it is.
 std::string PlainJson(std::string_view json);
 
-// The changes between two states of a node, as a JSON list: [path, value] sets a value, and [path]
-// removes one. A path is a list of keys and indices. Objects are compared by field, and lists by
-// index. Removals from a list are ordered from its end.
-std::string StateChangesText(std::string_view before, std::string_view now);
-
 }  // namespace stampede::report
 
 #endif  // STAMPEDE_REPLAY_INTERNAL_JSON_SPANS_H_

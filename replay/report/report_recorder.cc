@@ -7,6 +7,7 @@
 #include "stampede/core/text/time_text.h"
 #include "stampede/core/values/visit.h"
 #include "stampede/replay/driver/step_text.h"
+#include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/internal/json_spans.h"
 #include "stampede/replay/report/facts.h"
 #include "stampede/replay/report/plain_words.h"

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "stampede/core/text/json.h"
-#include "stampede/replay/internal/json_spans.h"
+#include "stampede/replay/internal/json_difference.h"
 
 namespace stampede::report {
 namespace {

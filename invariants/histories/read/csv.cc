@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "stampede/core/enum_names.h"
+#include "stampede/core/text/plain_text.h"
 #include "stampede/histories/read/call_rows.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/history_builder.h"
@@ -21,13 +22,29 @@ namespace {
 constexpr std::size_t kMostTitleLines = 30;  // lines searched for the column names
 constexpr std::size_t kLongestTitles = 10'000;
 
+// Takes the line end at the scanner, if there is one. They are those of WithLineFeeds().
+std::string_view TakeLineEnd(TextScanner& scanner) {
+  if (scanner.peek() != '\n' && scanner.peek() != '\r') return "";
+  const std::string_view rest = scanner.rest_of_record();
+  const std::size_t size = rest.starts_with("\r\r\n") ? 3 : rest.starts_with("\r\n") ? 2 : 1;
+  scanner.SkipLineEnd(size);
+  return rest.substr(0, size);
+}
+
 // Reads the next row. A quoted field may contain separators, line breaks and doubled quotes.
 absl::Status TakeRow(TextScanner& scanner, char separator, std::vector<std::string>& fields) {
   fields.assign(1, "");
   bool quoted = false;
+  if (scanner.rest().starts_with(kByteOrderMark))
+    scanner.Skip(kByteOrderMark.size());  // of a joined file
   while (!scanner.done()) {
+    if (const std::string_view end = TakeLineEnd(scanner); !end.empty()) {
+      if (!quoted) return absl::OkStatus();
+      fields.back() += end;
+      continue;
+    }
     const char letter = scanner.peek();
-    scanner.Skip();
+    scanner.Skip(1);
     if (quoted) {
       if (letter != '"') {
         fields.back() += letter;
@@ -42,9 +59,7 @@ absl::Status TakeRow(TextScanner& scanner, char separator, std::vector<std::stri
       quoted = true;
     } else if (letter == separator) {
       fields.emplace_back();
-    } else if (letter == '\n') {
-      return absl::OkStatus();
-    } else if (letter != '\r') {
+    } else {
       fields.back() += letter;
     }
   }
@@ -140,8 +155,9 @@ Columns FindColumns(TextScanner& scanner, const ReadOptions& options, std::uint6
   TextScanner ahead = scanner;
   std::optional<Columns> first;
   for (std::size_t i = 0; i < kMostTitleLines && !ahead.done(); ++i) {
-    const std::string_view line = ahead.TakeUntil([](char letter) { return letter == '\n'; });
-    if (!ahead.done()) ahead.Skip();
+    const std::string_view line =
+        ahead.TakeUntil([](char letter) { return letter == '\n' || letter == '\r'; });
+    TakeLineEnd(ahead);
     if (line.find_first_not_of(" \t\r") == line.npos) continue;
     if (line.size() > kLongestTitles) break;
     Columns columns = ColumnsOf(line, options);

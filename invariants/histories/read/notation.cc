@@ -9,7 +9,6 @@
 #include "absl/strings/ascii.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/core/text/number_text.h"
-#include "stampede/core/text/plain_text.h"
 
 namespace stampede {
 
@@ -129,7 +128,7 @@ bool SetNumber(std::string_view text, Datum& datum) {
   return true;
 }
 
-// --- Strings in JSON and EDN ---------------------------------------------------------------------
+// --- JSON ----------------------------------------------------------------------------------------
 
 namespace {
 
@@ -138,168 +137,18 @@ constexpr int kDeepest = 64;
 
 // Most lists and maps are this short, and would grow several times. In a long record the
 // spare room could add up to gigabytes.
-Datum& NewItem(const TextScanner& scanner, Datum& list) {
+Datum& NewItem(std::size_t place_in_record, Datum& list) {
   constexpr std::size_t kShortRecord = 4'096;
-  if (list.items.empty() && scanner.taken_of_record() < kShortRecord) list.items.reserve(12);
+  if (list.items.empty() && place_in_record < kShortRecord) list.items.reserve(12);
   return list.items.emplace_back();
 }
 
-// A fast path for most elements of lists: plain digits, and then a separator of both notations.
-bool TakePlainNumber(TextScanner& scanner, Datum& datum) {
-  constexpr std::size_t kMostDigits = 18;
-  std::size_t digits = 0;
-  std::int64_t number = 0;
-  char next = scanner.peek();
-  for (; next >= '0' && next <= '9' && digits < kMostDigits; next = scanner.peek(++digits))
-    number = number * 10 + (next - '0');
-  if (digits == 0 || (digits > 1 && scanner.peek() == '0')) return false;
-  if (next != ' ' && next != ',' && next != ']' && next != '}') return false;
-  scanner.Skip(digits);
-  datum.kind = Datum::Kind::kNumber;
-  datum.number = number;
-  return true;
-}
-
-std::optional<std::uint32_t> TakeFourDigits(TextScanner& scanner) {
-  std::uint32_t number = 0;
-  for (int i = 0; i < 4; ++i) {
-    const char letter = scanner.peek();
-    std::uint32_t digit = 0;
-    if (absl::ascii_isdigit(static_cast<unsigned char>(letter))) {
-      digit = static_cast<std::uint32_t>(letter - '0');
-    } else if ((letter | 0x20) >= 'a' && (letter | 0x20) <= 'f') {
-      digit = static_cast<std::uint32_t>((letter | 0x20) - 'a') + 10;
-    } else {
-      return std::nullopt;
-    }
-    number = number * 16 + digit;
-    scanner.Skip();
-  }
-  return number;
-}
-
-// Reads the four hex digits after \u, plus the second half of a surrogate pair, and appends the
-// character to `text` in UTF-8. Returns false if the escape is invalid.
-bool TakeUnicodeEscape(TextScanner& scanner, std::string& text) {
-  auto letter = TakeFourDigits(scanner);
-  if (!letter.has_value()) return false;
-  if (*letter >= 0xD800 && *letter < 0xDC00) {
-    if (scanner.peek() != '\\' || scanner.peek(1) != 'u') return false;
-    scanner.Skip(2);
-    const auto second = TakeFourDigits(scanner);
-    if (!second.has_value() || *second < 0xDC00 || *second > 0xDFFF) return false;
-    letter = 0x10000 + ((*letter - 0xD800) << 10) + (*second - 0xDC00);
-  } else if (*letter >= 0xDC00 && *letter <= 0xDFFF) {
-    return false;
-  }
-  AddUtf8(*letter, text);
-  return true;
-}
-
-// Appends the character for a backslash followed by `escaped`. The scanner is already past both.
-// Returns false if JSON has no such escape.
-bool TakeEscape(char escaped, TextScanner& scanner, std::string& text) {
-  switch (escaped) {
-    case '"':
-    case '\\':
-    case '/': text += escaped; return true;
-    case 'n': text += '\n'; return true;
-    case 't': text += '\t'; return true;
-    case 'r': text += '\r'; return true;
-    case 'b': text += '\b'; return true;
-    case 'f': text += '\f'; return true;
-    case 'u': return TakeUnicodeEscape(scanner, text);
-    default: return false;
-  }
-}
-
-// --- JSON ----------------------------------------------------------------------------------------
-
-// Reads a quoted string. REQUIRES: the scanner is at the opening quote.
-absl::Status ReadJsonText(TextScanner& scanner, std::string& text) {
-  scanner.Skip();
-  while (true) {
-    const std::string_view rest = scanner.rest();
-    std::size_t plain = 0;
-    while (plain < rest.size() && rest[plain] != '"' && rest[plain] != '\\' &&
-           static_cast<unsigned char>(rest[plain]) >= 0x20) {
-      ++plain;
-    }
-    text.append(rest.data(), plain);
-    scanner.Skip(plain);
-    const char letter = scanner.peek();
-    if (letter == '"' && !scanner.done()) break;
-    if (letter != '\\') return NotJson("the end of a text, \"", scanner);
-    const char escaped = scanner.peek(1);
-    const TextScanner start = scanner;
-    scanner.Skip(scanner.rest().size() > 1 ? 2 : 1);
-    if (!TakeEscape(escaped, scanner, text)) return NotJson("an escape that JSON has", start);
-  }
-  scanner.Skip();
-  return absl::OkStatus();
-}
-
-absl::Status ReadJsonValue(TextScanner& scanner, Datum& datum, int depth);
-
-absl::Status ReadJsonWord(TextScanner& scanner, Datum& datum) {
-  const TextScanner start = scanner;
-  const std::string_view word = scanner.TakeUntil([](char letter) {
-    return !absl::ascii_isdigit(static_cast<unsigned char>(letter)) &&
-           !(letter >= 'a' && letter <= 'z') && !(letter >= 'A' && letter <= 'Z') &&
-           letter != '-' && letter != '+' && letter != '.';
-  });
-  // Python writes NaN for a missing value.
-  if (word == "null" || word == "NaN") return absl::OkStatus();
-  if (word == "true" || word == "false") {
-    datum.kind = Datum::Kind::kBool;
-    datum.truth = word == "true";
-    return absl::OkStatus();
-  }
-  return SetNumber(word, datum) ? absl::OkStatus() : NotJson("a value", start);
-}
-
-absl::Status ReadJsonItems(TextScanner& scanner, Datum& datum, int depth) {
-  if (depth >= kDeepest) return absl::InvalidArgumentError("it nests more than 64 deep");
-  const bool map = scanner.peek() == '{';
-  const char close = map ? '}' : ']';
-  datum.kind = map ? Datum::Kind::kMap : Datum::Kind::kList;
-  scanner.Skip();
-  SkipJsonBlanks(scanner);
-  if (scanner.peek() == close) {
-    scanner.Skip();
-    return absl::OkStatus();
-  }
-  while (true) {
-    SkipJsonBlanks(scanner);
-    if (map) {
-      if (scanner.peek() != '"') return NotJson("a key in quotes", scanner);
-      Datum& key = datum.items.emplace_back();
-      key.kind = Datum::Kind::kText;
-      if (auto status = ReadJsonText(scanner, key.text); !status.ok()) return status;
-      SkipJsonBlanks(scanner);
-      if (scanner.peek() != ':') return NotJson(": after a key", scanner);
-      scanner.Skip();
-    }
-    auto status = ReadJsonValue(scanner, NewItem(scanner, datum), depth + 1);
-    if (!status.ok()) return status;
-    SkipJsonBlanks(scanner);
-    if (scanner.peek() != ',' && scanner.peek() != close) {
-      return NotJson(map ? ", or }" : ", or ]", scanner);
-    }
-    const bool more = scanner.peek() == ',';
-    scanner.Skip();
-    if (!more) return absl::OkStatus();
-  }
-}
-
-absl::Status ReadJsonValue(TextScanner& scanner, Datum& datum, int depth) {
-  SkipJsonBlanks(scanner);
-  switch (scanner.peek()) {
-    case '"': datum.kind = Datum::Kind::kText; return ReadJsonText(scanner, datum.text);
-    case '{':
-    case '[': return ReadJsonItems(scanner, datum, depth);
-    default:
-      return TakePlainNumber(scanner, datum) ? absl::OkStatus() : ReadJsonWord(scanner, datum);
+void SetText(std::string_view string, Datum& datum) {
+  datum.kind = Datum::Kind::kText;
+  if (string.find('\\') != string.npos) {
+    datum.text = Unquoted(string);
+  } else if (!string.empty()) {
+    datum.text.assign(string.substr(1, string.size() - 2));
   }
 }
 
@@ -330,9 +179,38 @@ std::string JsonQuoted(std::string_view text) {
   return quoted + "\"";
 }
 
+absl::Status ReadJson(JsonScanner& json, Datum& datum, int depth) {
+  const std::string_view rest = json.Rest();
+  const char first = rest.empty() ? '\0' : rest[0];
+  if (first == '"') {
+    SetText(json.Value(), datum);
+  } else if (first == '{' || first == '[') {
+    if (depth >= kDeepest) return absl::InvalidArgumentError("it nests more than 64 deep");
+    datum.kind = first == '{' ? Datum::Kind::kMap : Datum::Kind::kList;
+    for (bool more = json.Enter(first); more; more = json.Next(first)) {
+      if (first == '{') SetText(json.Key(), NewItem(json.place(), datum));
+      if (auto status = ReadJson(json, NewItem(json.place(), datum), depth + 1); !status.ok())
+        return status;
+    }
+  } else if (const std::string_view word = json.Word(); word == "true" || word == "false") {
+    datum.kind = Datum::Kind::kBool;
+    datum.truth = word == "true";
+  } else if (word != "null" && word != "NaN" && !SetNumber(word, datum)) {
+    return NotJson("a value", TextScanner(rest));
+  }
+  return absl::OkStatus();  // Python writes NaN for a missing value
+}
+
+absl::Status FinishJson(const JsonScanner& json, const absl::Status& status, TextScanner& scanner) {
+  scanner.SkipText(json.place());
+  return json.ok() ? status : NotJson(json.expected(), scanner);
+}
+
 absl::Status ReadJson(TextScanner& scanner, Datum& datum) {
   datum.Clear();
-  return ReadJsonValue(scanner, datum, 0);
+  JsonScanner json(scanner.rest_of_record());
+  const absl::Status status = ReadJson(json, datum, 0);
+  return FinishJson(json, status, scanner);
 }
 
 // --- EDN -----------------------------------------------------------------------------------------
@@ -353,6 +231,22 @@ bool EndsWord(char letter) {
   return kEnds[static_cast<unsigned char>(letter)];
 }
 
+// A fast path for most elements of lists: plain digits, and then a separator.
+bool TakePlainNumber(TextScanner& scanner, Datum& datum) {
+  constexpr std::size_t kMostDigits = 18;
+  std::size_t digits = 0;
+  std::int64_t number = 0;
+  char next = scanner.peek();
+  for (; next >= '0' && next <= '9' && digits < kMostDigits; next = scanner.peek(++digits))
+    number = number * 10 + (next - '0');
+  if (digits == 0 || (digits > 1 && scanner.peek() == '0')) return false;
+  if (next != ' ' && next != ',' && next != ']' && next != '}') return false;
+  scanner.Skip(digits);
+  datum.kind = Datum::Kind::kNumber;
+  datum.number = number;
+  return true;
+}
+
 absl::Status Read(TextScanner& scanner, Datum& datum, int depth);
 
 absl::Status ReadText(TextScanner& scanner, std::string& text) {
@@ -361,15 +255,22 @@ absl::Status ReadText(TextScanner& scanner, std::string& text) {
     text += scanner.TakeUntil([](char letter) { return letter == '"' || letter == '\\'; });
     if (scanner.done()) return absl::InvalidArgumentError("a string has no end: \" is missing");
     if (scanner.peek() == '"') break;
-    scanner.Skip();
-    const char letter = scanner.peek();
-    if (scanner.done()) continue;
-    scanner.Skip();
-    if (TakeEscape(letter, scanner, text)) continue;
-    if (letter == 'u') {
-      return absl::InvalidArgumentError("\\u in a text is not followed by a letter's number");
+    if (scanner.peek(1) == 'u') {  // as in JSON, where two of them may make one letter
+      const std::string_view rest = scanner.rest_of_record();
+      std::size_t size = 0;
+      while (size + 6 <= rest.size() && rest.substr(size).starts_with("\\u")) size += 6;
+      const std::string string = '"' + std::string(rest.substr(0, size)) + '"';
+      if (size == 0 || JsonScanner(string).Value() != string)
+        return absl::InvalidArgumentError("\\u in a text is not followed by a letter's number");
+      text += Unquoted(string);
+      scanner.Skip(size);
+      continue;
     }
-    text += letter;
+    scanner.Skip();
+    if (scanner.done()) continue;
+    const std::size_t named = std::string_view("ntrbf").find(scanner.peek());
+    text += named == std::string_view::npos ? scanner.peek() : "\n\t\r\b\f"[named];
+    scanner.Skip();
   }
   scanner.Skip();
   return absl::OkStatus();
@@ -390,7 +291,7 @@ absl::Status ReadItems(TextScanner& scanner, char close, Datum& datum, int depth
     if (scanner.peek() == ')' || scanner.peek() == ']' || scanner.peek() == '}') {
       return Expected(std::string(1, close), scanner.rest());
     }
-    Datum& item = NewItem(scanner, datum);
+    Datum& item = NewItem(scanner.taken_of_record(), datum);
     if (TakePlainNumber(scanner, item)) {
       if (scanner.peek() == ' ') scanner.Skip(1);
     } else if (auto status = Read(scanner, item, depth + 1); !status.ok()) {

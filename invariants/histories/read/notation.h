@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "stampede/core/text/json_scanner.h"
 #include "stampede/histories/datum.h"
 
 namespace stampede {
@@ -72,6 +73,7 @@ class TextScanner {
   char peek() const { return done() ? '\0' : text_[at_]; }
   char peek(std::size_t ahead) const { return at_ + ahead < end_ ? text_[at_ + ahead] : '\0'; }
   std::string_view rest() const { return text_.substr(at_); }
+  std::string_view rest_of_record() const { return text_.substr(at_, end_ - std::min(at_, end_)); }
 
   // Advances by one character. REQUIRES: not done.
   void Skip() {
@@ -80,6 +82,15 @@ class TextScanner {
   }
   // Advances by `letters` characters. REQUIRES: none of them is a line break.
   void Skip(std::size_t letters) { at_ += letters; }
+  void SkipLineEnd(std::size_t letters) {
+    at_ += letters;
+    ++line_;
+  }
+  // Advances by `letters` characters of any kind.
+  void SkipText(std::size_t letters) {
+    line_ += static_cast<std::uint32_t>(std::ranges::count(text_.substr(at_, letters), '\n'));
+    at_ += letters;
+  }
 
   // Consumes and returns the characters before the first one for which `ends` returns true.
   template <class Ends>
@@ -118,6 +129,11 @@ inline void SkipJsonBlanks(TextScanner& scanner) {
 // Skips whitespace and reads the next JSON value (RFC 8259). It reuses the memory of `datum`,
 // because histories have many short lines. Errors omit the line number; the scanner has it.
 absl::Status ReadJson(TextScanner& scanner, Datum& datum);
+// The same, inside `depth` lists and objects. An error of syntax stays in `json`.
+absl::Status ReadJson(JsonScanner& json, Datum& datum, int depth);
+// Moves `scanner` past what `json` has read of its record. Returns the error of `json`, or
+// `status`.
+absl::Status FinishJson(const JsonScanner& json, const absl::Status& status, TextScanner& scanner);
 
 // Returns `text` as a quoted JSON string.
 std::string JsonQuoted(std::string_view text);

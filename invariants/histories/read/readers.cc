@@ -109,8 +109,6 @@ absl::Status NoColumnFor(std::string_view what, ColumnMeaning meaning,
 }
 
 absl::StatusOr<HistoryFormat> GuessFormat(std::string_view text, const ReadOptions& options) {
-  constexpr std::string_view kMark = "\xEF\xBB\xBF";
-  if (text.starts_with(kMark)) text.remove_prefix(kMark.size());
   TextScanner scanner(text);
   SkipJsonBlanks(scanner);
   if (scanner.done()) return HistoryFormat::kJsonLines;

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/time/time.h"
 #include "stampede/histories/read/defaults.h"
 #include "stampede/histories/read/notation.h"
 
@@ -64,87 +64,34 @@ std::optional<RecordTime> FromDecimal(const Decimal& number) {
   return time;
 }
 
-// Parses a date with a time of day.
-class DateReader {
- public:
-  explicit DateReader(std::string_view text) : text_(text) {}
-
-  std::optional<RecordTime> Read() {
-    int year = 0;
-    int month = 0;
-    int day = 0;
-    int hour = 0;
-    int minute = 0;
-    int second = 0;
-    if (!Number(4, year) || !Separator("-/") || !Number(2, month) || !Separator("-/") ||
-        !Number(2, day) || !Separator("T t_") || !Number(2, hour) || !Separator(":") ||
-        !Number(2, minute)) {
-      return std::nullopt;
-    }
-    if (Separator(":") && !Number(2, second)) return std::nullopt;
-    RecordTime time;
-    if (Separator(".,")) {
-      std::size_t digits = 0;
-      while (digits < text_.size() &&
-             absl::ascii_isdigit(static_cast<unsigned char>(text_[digits])))
-        ++digits;
-      if (digits == 0) return std::nullopt;
-      time.fraction = FractionOf(text_.substr(0, digits));
-      text_.remove_prefix(digits);
-    }
-    const std::chrono::year_month_day date{std::chrono::year(year),
-                                           std::chrono::month(static_cast<unsigned>(month)),
-                                           std::chrono::day(static_cast<unsigned>(day))};
-    if (!date.ok() || hour > 23 || minute > 59 || second > 60) return std::nullopt;
-    const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-    time.whole = ((days * 24 + hour) * 60 + minute) * 60 + second;
-    time.kind = RecordTime::Kind::kLocalDate;
-    return Zone(time) ? std::optional(time) : std::nullopt;
+// Parses a date with a time of day. Its zone is absent, Z, UTC, GMT, {GMT} or an offset. Go adds
+// the zone's name and a monotonic clock, which are ignored: "+0200 CEST m=+0.5".
+std::optional<RecordTime> ReadDate(std::string_view text) {
+  constexpr std::size_t kDay = std::string_view("2026-10-01").size();
+  constexpr std::size_t kMinute = std::string_view("2026-10-01T09:00").size();
+  if (text.size() < kMinute || std::string_view("Tt _").find(text[kDay]) == text.npos)
+    return std::nullopt;
+  std::string date(text.substr(0, text.find_first_not_of("0123456789:.,", kMinute)));
+  std::string_view zone =
+      text.substr(std::min(text.find_first_not_of(' ', date.size()), text.size()));
+  RecordTime time;
+  time.kind = zone.empty() ? RecordTime::Kind::kLocalDate : RecordTime::Kind::kDate;
+  for (const std::string_view utc : {"", "UTC", "GMT", "{GMT}", "{UTC}"}) {
+    if (zone == utc) zone = "Z";
   }
-
- private:
-  bool Number(std::size_t digits, int& number) {
-    if (text_.size() < digits) return false;
-    const auto read = ParseInteger(text_.substr(0, digits));
-    if (!read.has_value() || *read < 0) return false;
-    number = static_cast<int>(*read);
-    text_.remove_prefix(digits);
-    return true;
-  }
-  bool Separator(std::string_view letters) {
-    if (text_.empty() || letters.find(text_[0]) == std::string_view::npos) return false;
-    text_.remove_prefix(1);
-    return true;
-  }
-  void SkipBlanks() {
-    while (Separator(" ")) {
-    }
-  }
-  // Reads the time zone: none, Z, UTC, GMT, {GMT} or +02:00. Ignores the zone name and monotonic
-  // clock that Go adds: "+0200 CEST m=+0.5".
-  bool Zone(RecordTime& time) {
-    SkipBlanks();
-    if (text_.empty()) return true;
-    time.kind = RecordTime::Kind::kDate;
-    for (const std::string_view utc : {"Z", "z", "UTC", "GMT", "{GMT}", "{UTC}"}) {
-      if (text_ == utc) return true;
-    }
-    if (text_[0] != '+' && text_[0] != '-') return false;
-    const int sign = text_[0] == '-' ? -1 : 1;
-    int hours = 0;
-    int minutes = 0;
-    text_.remove_prefix(1);
-    if (!Number(2, hours)) return false;
-    const bool colon = Separator(":");
-    if ((colon || (!text_.empty() && absl::ascii_isdigit(static_cast<unsigned char>(text_[0])))) &&
-        !Number(2, minutes))
-      return false;
-    time.whole -= std::int64_t{sign} * (hours * 60 + minutes) * 60;
-    return text_.empty() || text_[0] == ' ';
-  }
-
-  std::string_view text_;
-};
+  date[kDay] = 'T';
+  std::ranges::replace(date, '/', '-');
+  std::ranges::replace(date, ',', '.');
+  if (date.size() == kMinute) date += ":00";
+  absl::Time read;
+  if (!absl::ParseTime(absl::RFC3339_full, date.append(zone.substr(0, zone.find(' '))), &read,
+                       nullptr))
+    return std::nullopt;
+  time.whole = absl::ToUnixSeconds(read);
+  const absl::Duration fraction = read - absl::FromUnixSeconds(time.whole);
+  time.fraction = static_cast<std::uint64_t>(absl::ToInt64Nanoseconds(fraction)) * 1'000'000'000;
+  return time;
+}
 
 }  // namespace
 
@@ -167,7 +114,7 @@ absl::StatusOr<RecordTime> ReadTime(const Datum& datum) {
     }
     read = FromDecimal(*number);
   } else {
-    read = DateReader(text).Read();
+    read = ReadDate(text);
   }
   if (!read.has_value()) return Expected(kForms, datum.text);
   return *read;

@@ -12,7 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/core/text/number_text.h"
-#include "stampede/replay/internal/json_spans.h"
+#include "stampede/replay/internal/json_difference.h"
 
 namespace stampede::report {
 namespace {
@@ -38,34 +38,6 @@ std::set<std::string> WordsWithDigits(const std::string& text) {
 
 std::string PathTo(const std::string& parent, const std::string& name) {
   return parent.empty() ? name : parent + "." + name;
-}
-
-void Compare(const std::string& path, std::string_view before, std::string_view after,
-             std::vector<Change>& changes) {
-  if (before == after) return;
-  const bool is_object = before.starts_with('{') && after.starts_with('{');
-  const bool is_long_list = before.starts_with('[') && after.starts_with('[') &&
-                            std::max(before.size(), after.size()) > kShortValue;
-  if (!is_object && !is_long_list)
-    return changes.push_back({path, std::string(before), std::string(after)});
-  const auto old_parts = NamedParts(before);
-  const auto new_parts = NamedParts(after);
-  // Most parts are equal, and stay where they are.
-  std::map<std::string_view, std::string_view> moved;
-  const auto stays = [&](std::size_t i) {
-    return i < old_parts.size() && i < new_parts.size() && old_parts[i].first == new_parts[i].first;
-  };
-  for (std::size_t i = 0; i < old_parts.size(); ++i) {
-    if (!stays(i)) moved.emplace(old_parts[i].first, old_parts[i].second);
-  }
-  for (std::size_t i = 0; i < new_parts.size(); ++i) {
-    const auto& [name, value] = new_parts[i];
-    std::string_view old = stays(i) ? old_parts[i].second : "";
-    if (const auto found = moved.extract(name)) old = found.mapped();
-    if (old != value) Compare(PathTo(path, name), old, value, changes);
-  }
-  for (const auto& [name, value] : moved)
-    changes.push_back({PathTo(path, std::string(name)), std::string(value), ""});
 }
 
 void AddShortFields(const std::string& path, std::string_view json, std::vector<Change>& fields) {
@@ -170,7 +142,14 @@ bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked) 
 std::vector<Change> ChangesBetween(std::string_view before, std::string_view after,
                                    const std::string& path) {
   std::vector<Change> changes;
-  Compare(path, before, after, changes);
+  WalkDifferences(before, after, [&](const JsonDifference& place) {
+    const bool is_short_list = place.after.starts_with('[') &&
+                               std::max(place.before.size(), place.after.size()) <= kShortValue;
+    if (place.has_parts() && !is_short_list) return JsonWalk::kInto;
+    changes.push_back({place.parent == nullptr ? path : PathTo(path, place.Path('.')),
+                       std::string(place.before), std::string(place.after)});
+    return JsonWalk::kPast;
+  });
   return changes;
 }
 

@@ -3,19 +3,16 @@
 #include <algorithm>
 #include <chrono>
 #include <cstring>
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/socket.h>
-#include <unistd.h>
+#include <poll.h>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "stampede/core/contract/progress.h"
+#include "stampede/core/process/run_position.h"
 #include "stampede/replay/behavior_difference.h"
 #include "stampede/replay/process/result_text.h"
 #include "stampede/replay/process/runner.h"
-#include "stampede/replay/process/system_process.h"
 #include "stampede/replay/regression/regression.h"
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace.h"
@@ -33,19 +30,11 @@ constexpr char kRunHasDied[] = "died";
 constexpr char kBaselineIsTooOld[] =
     "the baseline was built with an earlier Stampede, which cannot be compared";
 // A command may have to compile its program first.
-constexpr int kSecondsToGreet = 120;
+constexpr std::chrono::seconds kTimeToGreet{120};
 
 // Increase the last number when a request or an answer changes.
 std::string GreetingOf(const std::string& version) {
   return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 3)");
-}
-
-// Appends what has arrived. Returns false at the end of the input.
-bool ReadMore(int file, std::string& buffer) {
-  char part[1 << 16];
-  const ssize_t count = Uninterrupted([&] { return read(file, part, sizeof(part)); });
-  if (count > 0) buffer.append(part, static_cast<std::size_t>(count));
-  return count > 0;
 }
 
 void RemoveUnknownSettings(Json& options, const Json& usual) {
@@ -200,10 +189,6 @@ class BuildServer {
   std::unique_ptr<RunWorker> worker_;
 };
 
-bool WriteAnswer(int out, const std::string& text) {
-  return WriteAll(out, absl::StrCat("\n", kAnswerPrefix, text, "\n"));
-}
-
 std::string NameOfFailure(const Violation& violation, bool keeps_line) {
   const std::string location(LocationOf(violation));
   if (location.empty()) return SignatureOf(violation);
@@ -250,26 +235,24 @@ BuildRequest BuildRequest::ToRun(const ProtocolDriver& protocol, std::string sce
 }
 
 void ServeBuild(const ServedBuild& build, int in, int out) {
-  FollowParent();
-  const FileDescriptor answers(fcntl(out, F_DUPFD_CLOEXEC, 3));
-  const FileDescriptor nowhere(open("/dev/null", O_WRONLY | O_CLOEXEC));
-  dup2(nowhere.get(), STDOUT_FILENO);
+  LineServer lines(in, out);
+  const auto send = [&lines](const std::string& text) {
+    return lines.Send(absl::StrCat("\n", kAnswerPrefix, text));
+  };
   LetChildrenPrintToError(false);
   const auto serve = [&] {
     BuildServer server(build);
-    // A request is sent only after the previous answer, so the buffer has at most one.
-    for (std::string line; ReadMore(in, line);) {
-      if (!line.ends_with('\n')) continue;
+    // A request is sent only after the previous answer, so a child that dies takes no other along.
+    while (const auto request = lines.Receive()) {
       NoteSearching();
       BoundKeptStandardError();
       LimitMemoryGrowth(build.limits.memory);
-      if (!WriteAnswer(answers.get(), ResultText(server.Answer(std::exchange(line, ""))))) break;
+      if (!send(ResultText(server.Answer(*request)))) break;
     }
     return std::string();
   };
   // One child makes all runs, until one of them ends it. That request then comes again.
-  for (std::string news = GreetingOf(build.version); WriteAnswer(answers.get(), news);
-       news = kRunHasDied) {
+  for (std::string news = GreetingOf(build.version); send(news); news = kRunHasDied) {
     auto child = ChildProcess::Start([&](int) { serve(); }, build.limits,
                                      ChildProcess::StandardError::kKept);
     if (!child.ok()) return;
@@ -281,44 +264,19 @@ void ServeBuild(const ServedBuild& build, int in, int out) {
   }
 }
 
-BuildProcess::BuildProcess(std::function<bool()> stop) : stop_(std::move(stop)), owner_(getpid()) {}
-
-BuildProcess::~BuildProcess() {
-  if (is_of_this_process()) End().IgnoreError();
-}
-
-bool BuildProcess::is_of_this_process() const {
-  return owner_ == getpid();
-}
-
-absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Spawn(const std::string& line,
-                                                                  std::function<bool()> stop) {
-  std::unique_ptr<BuildProcess> process(new BuildProcess(std::move(stop)));
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return ProcessError("no channel to it");
-  process->channel_ = FileDescriptor(ends[0]);
-  const FileDescriptor theirs(ends[1]);
-  process->said_ = FileDescriptor(memfd_create("stderr", MFD_CLOEXEC));
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, theirs.get(), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, theirs.get(), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, process->said_.get(), STDERR_FILENO);
-  std::vector<std::string> words = {"sh", "-c", line};
-  errno =
-      posix_spawn(&process->id_, "/bin/sh", &actions, nullptr, PointersTo(words).data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (errno == 0) return process;
-  process->id_ = -1;
-  return ProcessError("cannot start /bin/sh");
+absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Spawn(
+    const std::string& line, const std::function<bool()>& stop) {
+  auto process = LineProcess::Spawn(
+      {.path = "/bin/sh", .arguments = {"sh", "-c", line}, .keeps_errors = true});
+  if (!process.ok()) return process.status();
+  return std::unique_ptr<BuildProcess>(new BuildProcess(*std::move(process), stop));
 }
 
 absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command& command) {
   const std::string shell(absl::StripAsciiWhitespace(command.shell));
   auto process = Spawn(shell + " " + command.arguments, command.stop);
   if (!process.ok()) return process;
-  const auto greeting = (*process)->ReadLine(kAnswerPrefix, kSecondsToGreet);
+  const auto greeting = (*process)->ReadLine(kAnswerPrefix, kTimeToGreet);
   const std::string own = GreetingOf(command.version);
   if (greeting.ok() && *greeting == own) return process;
   if (greeting.ok()) {
@@ -329,7 +287,7 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
   // A version without baselines works, but its help lacks the option.
   const auto prints = [&](const std::string& arguments, const std::string& prefix) {
     const auto asked = Spawn(shell + " " + arguments, command.stop);
-    return asked.ok() && (*asked)->ReadLine(prefix, kSecondsToGreet).ok();
+    return asked.ok() && (*asked)->ReadLine(prefix, kTimeToGreet).ok();
   };
   if (prints("hunt --help-all", "--keep-going") && !prints("hunt --help-all", "--baseline"))
     return absl::FailedPreconditionError(kBaselineIsTooOld);
@@ -340,22 +298,9 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
 
 absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Fork(const ServedBuild& build,
                                                                  std::function<bool()> stop) {
-  std::unique_ptr<BuildProcess> process(new BuildProcess(std::move(stop)));
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return ProcessError("no channel to a child process");
-  process->channel_ = FileDescriptor(ends[0]);
-  FileDescriptor theirs(ends[1]);
-  std::fflush(nullptr);  // or the child would inherit the buffered output
-  process->id_ = fork();
-  if (process->id_ < 0) return ProcessError("no child process");
-  if (process->id_ == 0) {
-    process->channel_.Close();
-    // An exception must end the child, not unwind into the parent's code.
-    [&]() noexcept { ServeBuild(build, theirs.get(), theirs.get()); }();
-    _exit(0);
-  }
-  theirs.Close();
+  auto forked = LineProcess::Fork([&](int channel) { ServeBuild(build, channel, channel); });
+  if (!forked.ok()) return forked.status();
+  std::unique_ptr<BuildProcess> process(new BuildProcess(*std::move(forked), std::move(stop)));
   if (const auto greeting = process->ReadLine(kAnswerPrefix); !greeting.ok())
     return greeting.status();
   return process;
@@ -363,14 +308,7 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Fork(const ServedBui
 
 void BuildProcess::Send(BuildRequest request) {
   request_ = std::move(request);
-  const std::string line = JsonLine(ToJson(request_)) + "\n";
-  // If the process is gone, Receive() says how it ended.
-  for (std::size_t sent = 0; failure_.ok() && sent < line.size();) {
-    const ssize_t some = Uninterrupted(
-        [&] { return send(channel_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL); });
-    if (some <= 0) return;
-    sent += static_cast<std::size_t>(some);
-  }
+  if (failure_.ok()) process_->Send(JsonLine(ToJson(request_)));
 }
 
 absl::StatusOr<BuildAnswer> BuildProcess::Receive() {
@@ -382,52 +320,35 @@ absl::StatusOr<BuildAnswer> BuildProcess::Receive() {
       return absl::FailedPreconditionError(kBaselineIsTooOld);
     return answer;
   }
-  if (request_.is_careful) return End("crashed outside of a run");
+  if (request_.is_careful) return Fail("it crashed outside of a run");
   request_.is_careful = true;
   return Ask(request_);
 }
 
-// Returns the rest of the next line that has `prefix`. `seconds` is 0 for no limit.
-absl::StatusOr<std::string> BuildProcess::ReadLine(const std::string& prefix, int seconds) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
-  for (std::size_t searched = 0; failure_.ok();) {
-    if (const std::size_t end = buffer_.find('\n', searched); end != std::string::npos) {
-      const std::string line = buffer_.substr(0, end);
-      buffer_.erase(0, end + 1);
-      searched = 0;
-      if (const std::size_t at = line.find(prefix); at != std::string::npos)
-        return line.substr(at + prefix.size());
-      continue;
-    }
-    searched = buffer_.size();
-    NoteSearching();
-    pollfd readable{channel_.get(), POLLIN, 0};
-    const bool has_news = poll(&readable, 1, 50) > 0;
-    if (stop_()) return failure_ = absl::CancelledError("interrupted");
-    if (has_news && !ReadMore(channel_.get(), buffer_)) return End();
-    if (seconds != 0 && std::chrono::steady_clock::now() > deadline) {
-      End().IgnoreError();
-      failure_ = absl::DeadlineExceededError(absl::StrCat("it did not answer in ", seconds, " s"));
-    }
+// Returns the rest of the next line that has `prefix`.
+absl::StatusOr<std::string> BuildProcess::ReadLine(const std::string& prefix,
+                                                   std::optional<std::chrono::seconds> limit) {
+  const auto deadline = std::chrono::steady_clock::now() + limit.value_or(std::chrono::seconds());
+  while (failure_.ok()) {
+    const auto line = process_->Receive(limit, stop_);
+    if (absl::IsAborted(line.status()))
+      return Fail(absl::StrCat(line.status().message(), " without an answer"));
+    const std::size_t at = line.ok() ? line->find(prefix) : std::string::npos;
+    if (at != std::string::npos) return line->substr(at + prefix.size());
+    failure_ = line.status();
+    // Other lines must not put the limit off.
+    if (limit.has_value() && std::chrono::steady_clock::now() > deadline)
+      failure_ =
+          absl::DeadlineExceededError(absl::StrCat("it did not answer in ", limit->count(), " s"));
   }
   return failure_;
 }
 
 // Ends the process, and returns the error that all later requests get.
-absl::Status BuildProcess::End(const std::string& how) {
-  if (id_ < 0) return failure_;
-  // Forks of this process hold the channel open.
-  shutdown(channel_.get(), SHUT_RDWR);
-  if (absl::IsCancelled(failure_) || !EndsSoon(id_)) kill(id_, SIGKILL);
-  int status = 0;
-  ReapChild(std::exchange(id_, -1), status);
-  std::string text = "it " + (how.empty() ? HowItEnded(status) + " without an answer" : how);
-  constexpr off_t kMaxShown = 1'000;
-  std::string said(kMaxShown, '\0');
-  const off_t from = std::max<off_t>(0, lseek(said_.get(), 0, SEEK_END) - kMaxShown);
-  said.resize(static_cast<std::size_t>(
-      std::max<ssize_t>(0, pread(said_.get(), said.data(), said.size(), from))));
-  for (const absl::string_view line : absl::StrSplit(said, '\n', absl::SkipEmpty()))
+absl::Status BuildProcess::Fail(const std::string& how) {
+  process_->End();
+  std::string text = how;
+  for (const absl::string_view line : absl::StrSplit(process_->Said(), '\n', absl::SkipEmpty()))
     absl::StrAppend(&text, "\n  | ", line);
   return failure_ = absl::UnavailableError(text);
 }

@@ -4,19 +4,19 @@
 #ifndef STAMPEDE_HUNT_BASELINE_BUILD_PROCESS_H_
 #define STAMPEDE_HUNT_BASELINE_BUILD_PROCESS_H_
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <sys/types.h>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "stampede/core/fields.h"
-#include "stampede/core/process/system_call.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/process/child_process.h"
+#include "stampede/replay/process/line_process.h"
 
 namespace stampede::internal {
 
@@ -114,9 +114,6 @@ class BuildProcess {
   // REQUIRES: this process runs no other thread.
   static absl::StatusOr<std::unique_ptr<BuildProcess>> Fork(const ServedBuild& build,
                                                             std::function<bool()> stop);
-  BuildProcess(const BuildProcess&) = delete;
-  BuildProcess& operator=(const BuildProcess&) = delete;
-  ~BuildProcess();
 
   // Apart, so that two builds can work at once. Each Send() needs one Receive().
   void Send(BuildRequest request);
@@ -127,21 +124,19 @@ class BuildProcess {
     return Receive();
   }
 
-  bool is_of_this_process() const;
+  bool is_of_this_process() const { return process_->is_of_this_process(); }
 
  private:
-  explicit BuildProcess(std::function<bool()> stop);
+  BuildProcess(std::unique_ptr<LineProcess> process, std::function<bool()> stop)
+      : process_(std::move(process)), stop_(std::move(stop)) {}
   static absl::StatusOr<std::unique_ptr<BuildProcess>> Spawn(const std::string& line,
-                                                             std::function<bool()> stop);
-  absl::StatusOr<std::string> ReadLine(const std::string& prefix, int seconds = 0);
-  absl::Status End(const std::string& how = "");
+                                                             const std::function<bool()>& stop);
+  absl::StatusOr<std::string> ReadLine(const std::string& prefix,
+                                       std::optional<std::chrono::seconds> limit = std::nullopt);
+  absl::Status Fail(const std::string& how);
 
+  const std::unique_ptr<LineProcess> process_;
   const std::function<bool()> stop_;
-  const pid_t owner_;
-  pid_t id_ = -1;
-  FileDescriptor channel_;
-  FileDescriptor said_;  // its standard error
-  std::string buffer_;
   BuildRequest request_;
   absl::Status failure_;
 };

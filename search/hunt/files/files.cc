@@ -95,8 +95,11 @@ std::string Patterns(const std::vector<std::string_view>& endings) {
 absl::StatusOr<std::string> ReadFile(const std::string& path) {
   auto text = ReadBytes(path);
   if (!text.ok()) return text;
-  if (auto status = MakePlain(*text); !status.ok()) return status;
-  return text;
+  std::string copy;
+  const auto plain = PlainText(*text, copy);
+  if (!plain.ok()) return plain.status();
+  if (plain->data() == text->data() && plain->size() == text->size()) return text;
+  return std::string(*plain);
 }
 
 absl::StatusOr<std::string> ReadBytes(const std::string& path) {

@@ -1,20 +1,13 @@
 #include "stampede/hunt/runs/second_process.h"
 
-#include <algorithm>
 #include <array>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <fcntl.h>
 #include <functional>
 #include <optional>
-#include <poll.h>
 #include <random>
-#include <spawn.h>
 #include <string_view>
-#include <sys/socket.h>
 #include <sys/wait.h>
-#include <unistd.h>
 #include <utility>
 
 #include "absl/hash/hash.h"
@@ -23,12 +16,10 @@
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/node_language.h"
 #include "stampede/replay/process/line_counts.h"
-#include "stampede/replay/process/system_process.h"
+#include "stampede/replay/process/line_process.h"
 
 namespace stampede {
 namespace {
-
-using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::seconds kTimeToStart{60};
 constexpr std::chrono::minutes kTimeForSteps{10};
@@ -60,61 +51,13 @@ ProcessPlace ThisPlace() {
 
 // --- The first process ---------------------------------------------------------------------------
 
-struct SecondProcess {
-  pid_t id = -1;
-  internal::FileDescriptor channel;
-};
-
-// `start` gets both ends of a new channel, its own first. It returns the new process, or else -1.
-absl::StatusOr<SecondProcess> StartSecond(const char* failure,
-                                          absl::FunctionRef<pid_t(int, int)> start) {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return internal::ProcessError("no channel to a second process");
-  const internal::FileDescriptor theirs(ends[1]);
-  SecondProcess process{start(ends[1], ends[0]), internal::FileDescriptor(ends[0])};
-  if (process.id < 0) return internal::ProcessError(failure);
-  return process;
-}
-
-absl::StatusOr<SecondProcess> StartBinary(std::vector<std::string> arguments) {
-  return StartSecond("this program cannot be restarted", [&](int channel, int) {
-    posix_spawn_file_actions_t actions;
-    posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, channel, STDIN_FILENO);
-    posix_spawn_file_actions_adddup2(&actions, channel, STDOUT_FILENO);
-    // A program that counts for llvm-cov truncates its profile when it starts.
-    std::vector<std::string> variables;
-    if (internal::CountsLines()) variables.emplace_back("LLVM_PROFILE_FILE=/dev/null");
-    for (char** each = environ; *each != nullptr; ++each) variables.emplace_back(*each);
-    pid_t id = -1;
-    const int error =
-        posix_spawn(&id, "/proc/self/exe", &actions, nullptr,
-                    internal::PointersTo(arguments).data(), internal::PointersTo(variables).data());
-    posix_spawn_file_actions_destroy(&actions);
-    errno = error;
-    return error == 0 ? id : -1;
-  });
-}
-
-absl::StatusOr<SecondProcess> ForkHere(const SeededRuns& runs) {
-  return StartSecond("this process cannot be forked", [&](int channel, int of_parent) {
-    if (const pid_t id = fork(); id != 0) return id;
-    close(of_parent);
-    // An exception must end the child, not unwind into the parent's code.
-    [&]() noexcept { ServeRepetitions(runs, channel, channel); }();
-    _exit(0);  // the exit handlers belong to the parent
-  });
-}
+using StartProcess = std::function<absl::StatusOr<std::unique_ptr<internal::LineProcess>>()>;
 
 // Starts the second process on the first request and ends it in the destructor.
 class ProcessPeer final : public DeterminismPeer {
  public:
-  ProcessPeer(std::function<absl::StatusOr<SecondProcess>()> start, bool restartable)
+  ProcessPeer(StartProcess start, bool restartable)
       : start_(std::move(start)), restartable_(restartable) {}
-  ProcessPeer(const ProcessPeer&) = delete;
-  ProcessPeer& operator=(const ProcessPeer&) = delete;
-  ~ProcessPeer() override { End(); }
 
   absl::Status Start() {
     if (started_) return failure_;
@@ -122,7 +65,7 @@ class ProcessPeer final : public DeterminismPeer {
     auto process = start_();
     if (!process.ok()) return Fail(std::string(process.status().message()));
     process_ = *std::move(process);
-    const auto line = ReadLine(kTimeToStart);
+    const auto line = process_->Receive(kTimeToStart);
     if (!line.ok()) return Fail(std::string(line.status().message()));
     const auto json = ParseJson(*line);
     const ProcessPlace here = ThisPlace();
@@ -173,67 +116,26 @@ class ProcessPeer final : public DeterminismPeer {
   absl::StatusOr<std::string> AskForLine(const RepetitionRequest& request,
                                          std::chrono::milliseconds limit) {
     if (auto status = Start(); !status.ok()) return status;
-    const std::string line = JsonLine(ToJson(request)) + "\n";
-    // A request is short, so a partial send means that the other end is gone.
-    const ssize_t sent = send(process_.channel.get(), line.data(), line.size(), MSG_NOSIGNAL);
-    if (sent != static_cast<ssize_t>(line.size())) return FailAsEnded();
-    return ReadLine(limit);
-  }
-
-  absl::StatusOr<std::string> ReadLine(std::chrono::milliseconds limit) {
-    const auto deadline = Clock::now() + limit;
-    std::string line;
-    while (true) {
-      const auto left =
-          std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
-      pollfd readable{process_.channel.get(), POLLIN, 0};
-      const int ready = poll(&readable, 1, static_cast<int>(std::max<std::int64_t>(left, 0)));
-      if (ready < 0 && errno == EINTR) continue;
-      if (ready == 0) {
-        return Fail("it did not respond within " + std::to_string(limit.count()) + " ms");
-      }
-      char part[1 << 16];
-      const ssize_t count = recv(process_.channel.get(), part, sizeof(part), 0);
-      if (count < 0 && errno == EINTR) continue;
-      if (count <= 0) return FailAsEnded();
-      line.append(part, static_cast<std::size_t>(count));
-      if (line.back() != '\n') continue;
-      line.pop_back();
-      return line;
-    }
+    process_->Send(JsonLine(ToJson(request)));
+    auto line = process_->Receive(limit);
+    if (line.ok()) return line;
+    if (!absl::IsAborted(line.status())) return Fail(std::string(line.status().message()));
+    killed_ = WIFSIGNALED(process_->End()) && WTERMSIG(process_->End()) == SIGKILL;
+    return failure_ = line.status();
   }
 
   // Ends the process. All later requests fail with `why`.
   absl::Status Fail(const std::string& why) {
-    End();
-    failure_ = absl::UnavailableError(why);
-    return failure_;
+    process_ = nullptr;
+    return failure_ = absl::UnavailableError(why);
   }
 
-  // Records that the process has ended by itself.
-  absl::Status FailAsEnded() {
-    const int status = End();
-    failure_ = absl::AbortedError("it " + internal::HowItEnded(status));
-    killed_ = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-    return failure_;
-  }
-
-  // Closes the channel, kills the process if it has not exited after 2 s, and returns its status.
-  int End() {
-    if (process_.id < 0) return 0;
-    process_.channel.Close();
-    if (!internal::EndsSoon(process_.id)) kill(process_.id, SIGKILL);
-    int status = 0;
-    internal::ReapChild(std::exchange(process_.id, -1), status);
-    return status;
-  }
-
-  const std::function<absl::StatusOr<SecondProcess>()> start_;
+  const StartProcess start_;
   const bool restartable_;
   bool started_ = false;
   bool killed_ = false;
   absl::Status failure_;
-  SecondProcess process_;
+  std::unique_ptr<internal::LineProcess> process_;
   std::vector<std::string> unseen_;
 };
 
@@ -242,12 +144,7 @@ class ProcessPeer final : public DeterminismPeer {
 // A single peer would begin with the same run as the job, and so agree with it for ever.
 class RotatingPeer final : public DeterminismPeer {
  public:
-  // Newest first, because a fork holds the channels of earlier forks open.
-  ~RotatingPeer() override {
-    while (!peers_.empty()) peers_.pop_back();
-  }
-
-  ProcessPeer& Add(std::function<absl::StatusOr<SecondProcess>()> start, bool restartable) {
+  ProcessPeer& Add(StartProcess start, bool restartable) {
     return *peers_.emplace_back(std::make_unique<ProcessPeer>(std::move(start), restartable));
   }
 
@@ -329,50 +226,40 @@ class RepetitionServer {
   std::vector<std::string> steps_;
 };
 
-bool SendLine(int file, std::string text) {
-  text += '\n';
-  return internal::WriteAll(file, text);
-}
-
 }  // namespace
 
 std::unique_ptr<DeterminismPeer> StartPeer(std::vector<std::string> arguments) {
-  const auto start = [arguments = std::move(arguments)] { return StartBinary(arguments); };
+  internal::LineProcess::Program program = {"/proc/self/exe", std::move(arguments)};
+  // A program that counts for llvm-cov truncates its profile when it starts.
+  if (internal::CountsLines()) program.variables = {"LLVM_PROFILE_FILE=/dev/null"};
+  const auto start = [program] { return internal::LineProcess::Spawn(program); };
   auto peer = std::make_unique<RotatingPeer>();
   for (int left = PeerProcessCount(); left > 0; --left) peer->Add(start, true);
   return peer;
 }
 
 absl::StatusOr<std::unique_ptr<DeterminismPeer>> ForkPeer(const SeededRuns& runs) {
+  const auto start = [&runs] {
+    return internal::LineProcess::Fork(
+        [&](int channel) { ServeRepetitions(runs, channel, channel); });
+  };
   auto peer = std::make_unique<RotatingPeer>();
   for (int left = PeerProcessCount(); left > 0; --left) {
-    if (auto status = peer->Add([&runs] { return ForkHere(runs); }, false).Start(); !status.ok())
-      return status;
+    if (auto status = peer->Add(start, false).Start(); !status.ok()) return status;
   }
   return peer;
 }
 
 void ServeRepetitions(const SeededRuns& runs, int in, int out) {
-  internal::FollowParent();
-  const int answers = dup(out);
-  const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-  if (answers < 0 || nowhere < 0 || dup2(nowhere, STDOUT_FILENO) < 0) return;
+  internal::LineServer lines(in, out);
   HeapDisplacement heap;
   heap.Shift();
-  if (!SendLine(answers, JsonLine(ToJson(ThisPlace())))) return;
+  if (!lines.Send(JsonLine(ToJson(ThisPlace())))) return;
   RepetitionServer server(runs);
-  std::string buffer;
-  while (true) {
-    char part[256];
-    const ssize_t count = internal::Uninterrupted([&] { return read(in, part, sizeof(part)); });
-    if (count <= 0) return;
-    buffer.append(part, static_cast<std::size_t>(count));
-    for (std::size_t end; (end = buffer.find('\n')) != std::string::npos;) {
-      heap.Shift();
-      const auto answer = server.Answer(std::string_view(buffer).substr(0, end));
-      if (!answer.has_value() || !SendLine(answers, *answer)) return;
-      buffer.erase(0, end + 1);
-    }
+  while (const auto request = lines.Receive()) {
+    heap.Shift();
+    const auto answer = server.Answer(*request);
+    if (!answer.has_value() || !lines.Send(*answer)) return;
   }
 }
 

@@ -40,16 +40,18 @@ absl::StatusOr<InputText> ReadAll(const std::vector<std::string>& files) {
   InputText all;
   std::size_t line = 1;
   for (const std::string& file : files) {
-    auto text = ReadFile(file);
-    if (!text.ok()) return text.status();
-    if (files.size() == 1) return InputText{*std::move(text), {}};
+    // The line ends stay, because those in the cells of a table are data.
+    auto bytes = ReadBytes(file);
+    if (!bytes.ok()) return bytes.status();
     std::string copy;
-    const auto plain = PlainText(*text, copy);
-    if (!plain.ok()) return plain.status();
-    std::string part = Unwrapped(*plain).value_or(std::string(*plain));
+    const auto text = DecodedText(*bytes, copy);
+    if (!text.ok()) return text.status();
+    if (files.size() == 1 && *text == *bytes) return InputText{*std::move(bytes), {}};
+    if (files.size() == 1) return InputText{std::string(*text), {}};
+    std::string part = Unwrapped(*text).value_or(std::string(*text));
     if (!part.ends_with('\n')) part += '\n';
     all.parts[line] = file;
-    line += static_cast<std::size_t>(std::ranges::count(part, '\n'));
+    line += static_cast<std::size_t>(std::ranges::count(WithLineFeeds(part, copy), '\n'));
     all.text += part;
   }
   return all;
