@@ -28,6 +28,7 @@ MEMORY = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "sta
 # Inputs of tests, and protocols that must not compile.
 NOT_CODE = ("tests/data/", "tests/contract/")
 HEADERS, SOURCES = (".h", ".hpp"), (".cc", ".cpp", ".c")
+PATTERNS = [f"*{suffix}" for suffix in HEADERS + SOURCES]
 # Programs in C stand for other people's, so they keep the names and habits of C.
 CHECKS_OF_C = "-readability-*,-google-*,-modernize-*,-clang-analyzer-security.insecureAPI.*"
 AS_QUOTED = str.maketrans("<>", '""')
@@ -89,8 +90,7 @@ def digest_of(path: str) -> str:
 
 
 def files_of(*git_words: str) -> list[str]:
-    patterns = [f"*{suffix}" for suffix in HEADERS + SOURCES]
-    listed = output_of("git", *git_words, "-z", "--", *patterns).split("\0")
+    listed = output_of("git", *git_words, "-z", "--", *PATTERNS).split("\0")
     return [file for file in listed if (ROOT / file).is_file() and not file.startswith(NOT_CODE)]
 
 
@@ -99,10 +99,18 @@ def new_lines(base: str) -> dict[str, set[int]]:
     new: dict[str, set[int]] = {}
     for file in files_of("ls-files", "--others", "--exclude-standard"):
         new[file] = set(range(1, (ROOT / file).read_text().count("\n") + 2))
-    for file in files_of("diff", "--name-only", "--no-renames", base):
-        changes = output_of("git", "diff", "--no-color", "--no-ext-diff", "-U0", base, "--", file)
+    changed = set(files_of("diff", "--name-only", "--no-renames", base))
+    # One diff for all files, so that git sees which have only moved.
+    diff = ["diff", "--no-color", "--no-ext-diff", "--no-prefix", "-M", "-l0", "-U0", base]
+    changes = output_of("git", "-c", "core.quotePath=off", *diff, "--", *PATTERNS)
+    parts = re.split(r"^\+\+\+ (.*?)\t?$", changes, flags=re.M)
+    for file, hunks in zip(parts[1::2], parts[2::2], strict=True):
+        # An include that follows a moved header is not worth a whole unit.
+        added = re.findall(r"^\+(?!#include ).*", hunks, re.M)
+        if file not in changed or not added:
+            continue
         new[file] = set()
-        for first, count in re.findall(r"^@@ \S+ \+(\d+)(?:,(\d+))? @@", changes, re.M):
+        for first, count in re.findall(r"^@@ \S+ \+(\d+)(?:,(\d+))? @@", hunks, re.M):
             new[file].update(range(int(first), int(first) + int(count or 1)))
     return new
 
