@@ -210,14 +210,6 @@ void ReduceSchedule(Shrinker& shrinker) {
     shrinker.Offer(*std::move(schedule));
 }
 
-void PolishSchedule(Shrinker& shrinker) {
-  if (!shrinker.best().scenario.manual_timers || shrinker.waits() || IsConfirmed(shrinker) ||
-      HasHopelessSchedule(shrinker))
-    return;
-  if (auto schedule = shrinker.ReduceAsSchedule(shrinker.best().scenario, /*is_thorough=*/true))
-    shrinker.Offer(*std::move(schedule));
-}
-
 void ReduceTimed(Shrinker& shrinker) {
   if (shrinker.best_timed().finished || (IsConfirmed(shrinker) && HasShortSchedule(shrinker)))
     return;
@@ -273,20 +265,6 @@ void ChooseForm(Shrinker& shrinker) {
   if (!automatic.has_value()) return;
   automatic->liveness_bound = schedule.liveness_bound;
   if (shrinker.Fails(*automatic)) shrinker.OfferForm(shrinker.Reduce(*automatic));
-}
-
-// Reducing makes each fault just long enough, and then no other step can go. With margins it can.
-void ReduceWithMargins(Shrinker& shrinker) {
-  constexpr std::size_t kFewActions = 5;
-  if (shrinker.best().scenario.manual_delivery || !shrinker.best().finished) return;
-  shrinker.budget().GrowWithSuccess();
-  for (std::uint64_t before = UINT64_MAX;
-       shrinker.cost().size.actions > kFewActions && shrinker.cost().size.actions < before;) {
-    const Scenario tight = shrinker.best().scenario;
-    before = shrinker.cost().size.actions;
-    AddMargins(shrinker);
-    if (shrinker.best().scenario != tight) shrinker.Improve(shrinker.best());
-  }
 }
 
 void MakeReadable(Shrinker& shrinker) {

@@ -24,12 +24,10 @@ void ReduceTimed(Shrinker& shrinker);
 void ReduceTimedUnlessSchedule(Shrinker& shrinker);
 void ReduceTimedUnlessShortSchedule(Shrinker& shrinker);
 void ReduceWithTimes(Shrinker& shrinker);
-void ReduceWithMargins(Shrinker& shrinker);
 void SketchSchedule(Shrinker& shrinker);
 void SketchScheduleUnlessStuck(Shrinker& shrinker);
 void FinishSchedule(Shrinker& shrinker);
 void ReduceSchedule(Shrinker& shrinker);
-void PolishSchedule(Shrinker& shrinker);
 
 // Polish the result for readers, and for its life as a test.
 void ChooseForm(Shrinker& shrinker);

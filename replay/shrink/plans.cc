@@ -19,7 +19,6 @@ using enum ShrinkPass::Needs;
 constexpr ShrinkPass kPassesOfWalk[] = {{SketchSchedule, kInspection, 1}};
 constexpr ShrinkPass kPassesOfSprint[] = {{ReduceTimed, kOutcomes, 1}};
 constexpr ShrinkPass kPassesOfAnyRun[] = {{TakeOutExam, kOutcomes, 1},
-                                          {StateLiesAsChanges, kInspection, 1},
                                           {RemoveLiars, kOutcomes, 1},
                                           {ReplaceDropsWithCuts, kInspection, 1},
                                           {SketchScheduleUnlessStuck, kInspection, 1},
@@ -38,6 +37,7 @@ void HuntSmallIfLong(Shrinker& shrinker) {
   if (HasStayedLong(shrinker)) HuntSmall(shrinker);
 }
 
+// Without any one of these, some finding of `make bench-findings` gets worse.
 constexpr ShrinkPass kPassesOfSteps[] = {
     {TakeOutExam, kOutcomes, 1},
     {ReplaceEndsWithDurations, kInspection, 1},
@@ -53,16 +53,14 @@ constexpr ShrinkPass kPassesOfSteps[] = {
     {ReduceTimed, kOutcomes, 0.6},
     // Holds have become drops by now, and the failure may have simpler causes.
     {ReplaceDropsWithCuts, kInspection, 1},
-    {ReduceTimedUnlessShortSchedule, kOutcomes, 0.65},
+
     {FinishWhileItSucceeds, kOutcomes, 0.65},
     {ReduceWithTimes, kInspection, 0.7},
     {ReduceSchedule, kInspection, 0.75},
     {HuntSmall, kInspection, 0.85},
-    {PolishSchedule, kInspection, 0.9},
-    {FinishWhileItSucceeds, kOutcomes, 0.93},
+
     {ChooseForm, kInspection, 0.97},
-    {ReduceWithMargins, kOutcomes, 0.97},
-    {RemoveLiars, kOutcomes, 1},
+
     {MakeReadable, kInspection, 1},
     {AddMargins, kOutcomes, 1},
     {TryEveryRemoval, kOutcomes, 1},
