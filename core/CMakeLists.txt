@@ -45,9 +45,9 @@ stampede_test(core_test
   SOURCES
     connectivity_test.cc effects_test.cc fields_test.cc keyed_random_test.cc protocol_test.cc shared_map_test.cc
     calls/calls_test.cc calls/object_store_test.cc contract/defect_set_test.cc contract/slips_test.cc
-    groups/layout_test.cc log/shared_log_test.cc text/json_test.cc text/plain_text_test.cc values/field_types_test.cc
-    values/node_id_test.cc values/same_bits_test.cc values/shared_rows_test.cc values/visit_test.cc wire/older_test.cc
-    wire/wire_test.cc
+    groups/layout_test.cc log/shared_log_test.cc process/folders_test.cc text/json_test.cc text/plain_text_test.cc
+    values/field_types_test.cc values/node_id_test.cc values/same_bits_test.cc values/shared_rows_test.cc
+    values/visit_test.cc wire/older_test.cc wire/wire_test.cc
   DEPENDS
     stampede::json absl::btree absl::inlined_vector)
 

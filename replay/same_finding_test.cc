@@ -17,6 +17,24 @@ std::string Signed(const std::string& invariant, const std::string& summary) {
   return SignatureOf(Saying(invariant, summary));
 }
 
+TEST(FailsAlike, AcceptsTheSameInvariantWithoutAPermanentFault) {
+  const auto accepts = [](const std::string& kind, const std::string& invariant,
+                          const std::string& new_kind) {
+    Violation like = Saying("duties", "");
+    like.kind = kind;
+    RunOutcome run;
+    run.violation = Saying(invariant, "");
+    run.violation->kind = new_kind;
+    return FailsAlike(run, like);
+  };
+  EXPECT_TRUE(accepts("deadline-with-faults: vote", "duties", "deadline-with-faults: vote"));
+  EXPECT_TRUE(accepts("deadline-with-faults: vote", "duties", "deadline: vote"));
+  EXPECT_TRUE(accepts("deadline-with-faults: vote", "duties", "idle: vote"));
+  EXPECT_FALSE(accepts("deadline-with-faults: vote", "duties", "deadline: leave"));
+  EXPECT_FALSE(accepts("deadline-with-faults", "progress", "deadline"));
+  EXPECT_FALSE(accepts("deadline: vote", "duties", "deadline-with-faults: vote"));
+}
+
 TEST(Signature, LeavesOutNumbersKeysAndTokens) {
   for (const auto& [one, other] : std::vector<std::pair<std::string, std::string>>{
            {"c0#4 got another answer", "c1#17 got another answer"},

@@ -12,13 +12,8 @@ using testing::HasSubstr;
 
 std::string Plain(const std::string& bytes) {
   std::string copy;
-  const auto view = PlainText(bytes, copy);
-  std::string text = bytes;
-  const auto status = MakePlain(text);
-  EXPECT_EQ(view.status(), status);
-  if (!status.ok()) return std::string(status.message());
-  EXPECT_EQ(*view, text);
-  return text;
+  const auto text = PlainText(bytes, copy);
+  return text.ok() ? std::string(*text) : std::string(text.status().message());
 }
 
 // The text, which is ASCII, with `unit` bytes for each letter.
@@ -48,23 +43,16 @@ TEST(PlainText, HasOneKindOfLineEnds) {
   EXPECT_EQ(Plain("a\r\r\nb\r\r\n"), "a\nb\n");
   EXPECT_EQ(Plain("a\rb\r"), "a\nb\n");
   EXPECT_EQ(Plain("a\r\nb"), "a\nb");
-  EXPECT_EQ(Plain("a\rb\nc\r\n"), "a\rb\nc\n");  // a CR among LFs is text
+  EXPECT_EQ(Plain("a\rb\nc\r\n"), "a\nb\nc\n");
   EXPECT_EQ(Plain("{\"a\": \"\\\"\"}\r\n[\"\\\"\",\"x\"]\r\n"),
             "{\"a\": \"\\\"\"}\n[\"\\\"\",\"x\"]\n");
-}
-
-TEST(PlainText, KeepsLineEndsInCellsOfTables) {
-  EXPECT_EQ(Plain("op,v\nw,\"a\rb\"\n"), "op,v\nw,\"a\rb\"\n");
-  EXPECT_EQ(Plain("op,v\r\nw,\"a\r\nb\"\r\n"), "op,v\nw,\"a\r\nb\"\n");
-  EXPECT_EQ(Plain("op,v\r\"\"\"w\"\"\",\"a\nb\"\r"), "op,v\n\"\"\"w\"\"\",\"a\nb\"\n");
-  EXPECT_EQ(Plain("op,v\r5\" disk,\"\r\"\r"), "op,v\n5\" disk,\"\r\"\n");
 }
 
 TEST(PlainText, HasNoByteOrderMarks) {
   const std::string mark = "\xEF\xBB\xBF";
   EXPECT_EQ(Plain(mark), "");
   EXPECT_EQ(Plain(mark + "a\n" + mark + "b\n"), "a\nb\n");
-  EXPECT_EQ(Plain("a\n" + mark + mark + "b" + mark), "a\nb" + mark);
+  EXPECT_EQ(Plain("a\r\n" + mark + "b" + mark), "a\nb" + mark);
 }
 
 TEST(PlainText, EndsBeforeNulsAndCtrlZ) {
@@ -75,15 +63,13 @@ TEST(PlainText, EndsBeforeNulsAndCtrlZ) {
 
 TEST(PlainText, IsDecoded) {
   const std::string text = "{\"a\": 1}\r\n";
-  for (const std::size_t unit : {2u, 4u}) {
-    for (const bool big_endian : {false, true}) {
-      const std::string mark = big_endian ? std::string(unit - 2, '\0') + "\xFE\xFF"
-                                          : "\xFF\xFE" + std::string(unit - 2, '\0');
-      EXPECT_EQ(Plain(Wide(text, unit, big_endian)), "{\"a\": 1}\n");
-      EXPECT_EQ(Plain(mark + Wide(text, unit, big_endian)), "{\"a\": 1}\n");
-      EXPECT_EQ(Plain(mark), "");
-    }
+  for (const bool big_endian : {false, true}) {
+    const std::string mark = big_endian ? "\xFE\xFF" : "\xFF\xFE";
+    EXPECT_EQ(Plain(mark + Wide(text, 2, big_endian)), "{\"a\": 1}\n");
+    EXPECT_EQ(Plain(mark), "");
+    EXPECT_THAT(Plain(Wide(text, 2, big_endian)), HasSubstr("iconv"));
   }
+  EXPECT_THAT(Plain("\xFF\xFE\0\0"s + Wide(text, 4, false)), HasSubstr("iconv"));
   // U+00E9, U+20AC and U+1F600.
   EXPECT_EQ(Plain("\xFF\xFE\xE9\x00\xAC\x20\x3D\xD8\x00\xDE"s),
             "\xC3\xA9\xE2\x82\xAC\xF0\x9F\x98\x80");

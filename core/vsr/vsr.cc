@@ -1,6 +1,7 @@
 #include "stampede/core/vsr/vsr.h"
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
 
 #include "absl/strings/str_cat.h"
@@ -246,20 +247,29 @@ Vsr::Operation Vsr::DrawOperation(const Cluster<Vsr>& cluster, std::uint64_t key
     return Payload(absl::StrCat(Chance(draw, kMillion / 3) ? "sub " : "add ", amount));
   }
   const std::uint64_t object = Below(Draw(draw, 1), 3);
+  // The search for a probe draws dozens of operations, so these avoid temporary strings.
+  std::string text = kind == OperationKind::kGet      ? "get k"
+                     : kind == OperationKind::kAppend ? "append k"
+                     : kind == OperationKind::kCas    ? "cas k"
+                                                      : "put k";
+  text += static_cast<char>('0' + object);
   // The value is unique for each write.
-  const auto write = [&](const char* verb, const std::string& old = "") {
-    return Payload(absl::StrCat(verb, object, old, " c", client, ".", index));
+  const auto add_value = [&](std::uint64_t of_index) {
+    char value[32] = " c";
+    char* end = std::to_chars(value + 2, value + 8, client).ptr;
+    *end++ = '.';
+    text.append(
+        value, static_cast<std::size_t>(std::to_chars(end, std::end(value), of_index).ptr - value));
   };
-  switch (kind) {
-    case OperationKind::kGet: return Payload(absl::StrCat("get k", object));
-    case OperationKind::kAppend: return write("append k");
-    case OperationKind::kPut: break;
-    case OperationKind::kCas:
-      return write("cas k", Chance(Draw(draw, 2), kMillion / 2) || index == 0
-                                ? " unset"
-                                : absl::StrCat(" c", client, ".", index - 1));
+  if (kind == OperationKind::kCas) {
+    if (Chance(Draw(draw, 2), kMillion / 2) || index == 0) {
+      text += " unset";
+    } else {
+      add_value(index - 1);
+    }
   }
-  return write("put k");
+  if (kind != OperationKind::kGet) add_value(index);
+  return Payload(std::move(text));
 }
 
 absl::Status Vsr::ValidateOperation(const Cluster<Vsr>& cluster, const Operation& operation) {

@@ -38,7 +38,7 @@ set_source_files_properties(history_check_test.cc PROPERTIES
 stampede_test(histories_test
   SOURCES
     cases_test.cc levels/consistency_levels_test.cc read/every_model_test.cc read/formats_test.cc history_check_test.cc
-    history_reader_test.cc own_model_test.cc read/json_record_test.cc recorded_histories_test.cc
+    history_reader_test.cc own_model_test.cc read/json_record_test.cc read/notation_test.cc recorded_histories_test.cc
     models/direct_rules_test.cc transactions_test.cc
   LONG_CASES
     SetTest.IsDecidedThoughSeveralRemovalsRaceWithOneAddition

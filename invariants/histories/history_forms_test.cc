@@ -315,14 +315,13 @@ std::string Saved(std::string text, Forms& forms) {
     }
     return bytes;
   };
-  switch (forms.Choose({"", "a byte-order mark", "UTF-16", "UTF-16, big endian",
-                        "UTF-16 without a mark", "a Ctrl-Z", "NULs at the end"})) {
+  switch (forms.Choose(
+      {"", "a byte-order mark", "UTF-16", "UTF-16, big endian", "a Ctrl-Z", "NULs at the end"})) {
     case 1: text.insert(0, "\xEF\xBB\xBF"); break;
     case 2: text = "\xFF\xFE" + wide(false); break;
     case 3: text = "\xFE\xFF" + wide(true); break;
-    case 4: text = wide(false); break;
-    case 5: text += '\x1A'; break;
-    case 6: text.append(100, '\0'); break;
+    case 4: text += '\x1A'; break;
+    case 5: text.append(100, '\0'); break;
     default: break;
   }
   switch (forms.Choose({"", "gzip", "Zstandard", "gzip filled up with zeros"})) {

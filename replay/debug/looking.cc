@@ -4,6 +4,7 @@
 
 #include "stampede/core/text/time_text.h"
 #include "stampede/replay/debug/debugger.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/replayer.h"
 #include "stampede/replay/internal/unsynced_writes.h"
 #include "stampede/replay/state_text.h"
@@ -19,10 +20,10 @@ std::string StepName(std::uint64_t step) {
 
 // Takes the step again, and returns it as `write` writes it.
 std::string TextOfStep(RunTimeline& timeline, std::uint64_t number,
-                       std::string (StepView::*write)() const) {
+                       std::string (StepText::*write)() const) {
   struct Keeper final : RunObserver {
-    void OnStep(const StepView& step) override { text = (step.*write)(); }
-    std::string (StepView::*write)() const = nullptr;
+    void OnStep(const StepView& step) override { text = (StepText(step).*write)(); }
+    std::string (StepText::*write)() const = nullptr;
     std::string text;
   } keeper;
   keeper.write = write;
@@ -160,7 +161,7 @@ Debugger::Answer Debugger::DoList(const std::string& arguments) {
 
 Debugger::Answer Debugger::DoShow(const std::string&) {
   if (position() == 0) return absl::FailedPreconditionError("no step has been taken yet");
-  return TextOfStep(timeline_, position(), &StepView::TraceLine) + "\n";
+  return TextOfStep(timeline_, position(), &StepText::TraceLine) + "\n";
 }
 
 Debugger::Answer Debugger::DoWhy(const std::string&) {
@@ -170,7 +171,7 @@ Debugger::Answer Debugger::DoWhy(const std::string&) {
   std::uint64_t step = position();
   for (int i = 0; step > 0; ++i) {
     if (i == kMost) return text + "    ... and what led to that\n";
-    const std::string shown = TextOfStep(timeline_, step, &StepView::Show);
+    const std::string shown = TextOfStep(timeline_, step, &StepText::Show);
     text += shown.substr(0, shown.find('\n')) + "\n";  // without what the step logged
     step = watcher_.CauseOf(step);
   }

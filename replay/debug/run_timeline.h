@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "stampede/core/process/run_position.h"
 #include "stampede/replay/recording.h"
+#include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
 

@@ -28,7 +28,7 @@ void WriteField(ValueWriter& out, std::string_view name, const T& value) {
 void WriteSummary(ValueWriter& out, const ReplicaSummary& summary) {
   out.Key("summary");
   out.BeginObject();
-  const std::string_view* name = kFieldNames<ReplicaSummary>.data();
+  const std::string_view* name = internal::kFieldNames<ReplicaSummary>.data();
   const auto write = [&]<class T>(const T& field) {
     if (std::integral<T> || field != T()) WriteField(out, *name, field);
     ++name;
@@ -89,7 +89,7 @@ void StepText::Write(bool with_state, ValueWriter& out) const {
   for (const std::uint8_t mark : step_.marks) marks.push_back(nodes_.facts().marks[mark]);
   if (!marks.empty()) WriteField(out, "marks", marks);
   std::vector<std::string> lines;
-  for (const std::string& line : step_.log) lines.push_back(Untagged(line));
+  for (const std::string& line : step_.log) lines.push_back(internal::Untagged(line));
   if (!lines.empty()) WriteField(out, "log", lines);
   if (!step_.node.is_client()) WriteSummary(out, nodes_.summaries()[step_.node.index()]);
   WriteField(out, "fingerprint", std::to_string(step_.fingerprint));
@@ -113,7 +113,8 @@ std::string StepText::Show() const {
   if (const std::string input = Input(); !input.empty()) line += " " + input;
   if (const std::string done = ShowEffects(); !done.empty()) line += "  =>  " + done;
   for (const std::string& text : step_.log) {
-    line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " + Untagged(text);
+    line += "\n" + std::string(sizeof("    123      0.000 ms  ") - 1, ' ') + "| " +
+            internal::Untagged(text);
   }
   return nodes_.layout().WithNames(line);
 }
@@ -158,7 +159,7 @@ std::string StepText::ShowEffects() const {
     }
   }
   for (const std::uint8_t mark : step_.marks) {
-    if (!IsMarkOfCheck(facts.marks[mark])) add(std::string(facts.marks[mark]));
+    if (!internal::IsMarkOfCheck(facts.marks[mark])) add(std::string(facts.marks[mark]));
   }
   if (step_.crashed) add("crashes");
   return done;

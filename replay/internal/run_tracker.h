@@ -14,6 +14,7 @@
 
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/internal/unsynced_writes.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/fault_spans.h"
 
 namespace stampede::report {

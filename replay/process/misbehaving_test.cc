@@ -13,6 +13,7 @@
 #include <thread>
 #include <unistd.h>
 
+#include "stampede/hunt/findings/explain_run.h"
 #include "stampede/hunt/findings/shrink_within.h"
 #include "stampede/replay/driver/protocol_registry.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
@@ -149,11 +150,13 @@ TEST(Misbehaving, AStormThatIsShrunkInChildrenStaysAStorm) {
   ASSERT_TRUE(scenario.ok()) << scenario.status();
   ShrinkLimits limits;
   limits.time = std::chrono::milliseconds(1);
-  limits.children = ChildLimits{.memory = std::uint64_t{96} << 20};
-  const auto report = ShrinkWithin(limits, protocol, *scenario);
+  const Runner runner(ChildLimits{.memory = std::uint64_t{96} << 20});
+  const auto report = ShrinkWithin(limits, protocol, *scenario, runner);
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_EQ(report->violation.invariant, "storm") << report->violation.summary;
-  EXPECT_THAT(report->last_events.lines(), testing::Contains(HasSubstr("Pass#")));
+  const auto run = internal::ExplainRun(protocol, *report->test, report->violation, runner);
+  ASSERT_TRUE(run.has_value());
+  EXPECT_THAT(run->events.lines(), testing::Contains(HasSubstr("Pass#")));
 }
 
 TEST(ChildProcess, ThatRecordsAKnownRunGivesItNoOtherViolation) {

@@ -129,7 +129,7 @@ void ReportRecorder::AddDetails(const StepView& view, Step& step) {
   const std::vector<JsonSpan> input = PartsOfJson(PartOfJson(line, "input"));
   Json knows = Json::array();
   if (run() != nullptr) {
-    for (const auto& [about, fact] : run()->GhostFacts()) {
+    for (const auto& [about, fact] : run()->checks().Describe()) {
       if (!fact.empty()) knows.push_back({about, fact});
     }
   }

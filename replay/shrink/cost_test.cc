@@ -28,6 +28,12 @@ TEST(ReadingCost, BreaksTiesByReplicasAndThenByActions) {
   EXPECT_LT(CostOfSteps(WithActions(3), 25), CostOfSteps(WithActions(12), 25));
 }
 
+TEST(ReadingCost, PrefersAnyStuckRunWithoutAPermanentFault) {
+  scenario::Scenario permanent = WithActions(1);
+  permanent.steps[0].action = scenario::Inject{fault::SlowNode(), {}, /*lasts=*/true};
+  EXPECT_LT(CostOfActions(WithActions(9), 0), CostOfActions(permanent, 0));
+}
+
 TEST(ReadingCost, IsNotLoweredByDropsThatSaveSteps) {
   EXPECT_LT(CostOfSteps(WithActions(4), 30), CostOfSteps(WithActions(90), 20));
 }

@@ -1,3 +1,5 @@
+#include "stampede/replay/shrink/passes.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -21,7 +23,7 @@ class ShrinkPasses : public testing::Test {
     const auto scenario = ParseScenario(text, protocol_->vocabulary());
     ASSERT_TRUE(scenario.ok()) << scenario.status();
     plan_ = ShrinkPlanOf(*protocol_);
-    shrinker_.emplace(limits_, *protocol_, plan_, budget_.emplace(limits_, plan_, 0));
+    shrinker_.emplace(limits_, *protocol_, plan_, budget_.emplace(limits_, plan_, 0), Runner());
     ASSERT_EQ(shrinker_->Begin(*scenario), absl::OkStatus());
   }
   const scenario::Scenario& best() const { return shrinker_->best().scenario; }
@@ -152,6 +154,15 @@ TEST_F(ShrinkPasses, RemoveTheIdleTimeBeforeTheFaultsOfAStuckRun) {
   EXPECT_LT(healed_at, Time() + Milliseconds(20));
 }
 
+TEST_F(ShrinkPasses, RemoveAPermanentFaultThatPlaysNoPart) {
+  Begin(R"({"protocol": "vsr", "defect": "never-catches-up", "expect": "pass", "steps": [
+            {"slow-link": "r1->r2", "by": "1ms", "for": "ever"}, {"invoke": "put x 1"},
+            {"drop": "Prepare r0->r1"}, {"run": "200ms"}, {"settle": true}]})");
+  ASSERT_EQ(shrinker_->violation().kind, kDeadlineWithFaultsKind);
+  FinishBest(*shrinker_);
+  EXPECT_EQ(Count<scenario::Inject>(), 0);
+}
+
 // The first run of a hunt that fails.
 RunOutcome FirstFailure(const SeededRuns& runs, std::uint64_t hunt_seed) {
   HuntPlan plan;
@@ -196,7 +207,7 @@ TEST(ShrinkResult, IsTheShortestOnlyIfNoActionCanGoAndIsLongerOnlyWithFewerActio
         }
         const auto ran = protocol.RunScenario(fewer, false, {});
         EXPECT_FALSE(ran.ok() && ran->stuck.empty() && ran->run.violation.has_value() &&
-                     SignatureOf(*ran->run.violation) == report.signature)
+                     FailsAlike(ran->run, *before.violation))
             << "without step " << i;
       }
     }
@@ -234,9 +245,8 @@ TEST(ShrinkResult, IsNotWantedAndThenAStormIsRepeatedOnce) {
   const std::uint64_t before = steps();
   FindingReportOptions options;
   options.replay_command = [](std::uint64_t) { return ""; };
-  const FindingReport report = *ReportFinding({0, storm}, raft, *runs, options);
-  EXPECT_EQ(SayIfDefectIsNeedless(*runs, storm.seed, "storm", Runner(std::nullopt), storm.steps),
-            "");
+  const FindingReport report = *ReportFinding({0, storm}, *runs, options);
+  EXPECT_EQ(SayIfDefectIsNeedless(*runs, storm.seed, "storm", Runner(), storm.steps), "");
   EXPECT_FALSE(report.timeline.rows.empty());
   EXPECT_LT(steps() - before, storm.steps + storm.steps / 4);
 }

@@ -3,7 +3,6 @@
 #include <optional>
 #include <utility>
 
-#include "stampede/binaries/shrink_plan.h"
 #include "stampede/replay/readable.h"
 #include "stampede/replay/shrink/normalize/explicit_steps.h"
 #include "stampede/replay/shrink/passes.h"

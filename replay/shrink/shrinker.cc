@@ -348,9 +348,12 @@ std::optional<Shrinker::Quick> Shrinker::Impatient(const Scenario& from) {
   Scenario quick = from;
   quick.liveness_bound = ShortBound(from.liveness_bound);
   // With a short bound, a storm shows as a violation of liveness.
-  auto its = RunVariant(quick, max_steps_).run.violation;
-  if (!its.has_value() || !IsOfLiveness(its->invariant)) return std::nullopt;
-  return Quick{std::move(quick), *std::move(its)};
+  const ScenarioResult result = RunVariant(quick, max_steps_);
+  const std::optional<Violation>& its = result.run.violation;
+  if (!its.has_value() || !IsOfLiveness(its->invariant) ||
+      !Accept(quick, *its, [&] { return result; }).run.violation.has_value())
+    return std::nullopt;
+  return Quick{std::move(quick), *its};
 }
 
 scenario::Scenario Shrinker::Patient(Scenario variant) const {
@@ -394,7 +397,7 @@ Shrunk Shrinker::Reduce(const Scenario& from) {
   return ReduceWith(from, [this](const Scenario& variant) { return Judge(variant); });
 }
 
-Shrunk Shrinker::ReduceWith(const Scenario& from, const internal::Judge& judge) {
+Shrunk Shrinker::ReduceWith(const Scenario& from, const CandidateJudge& judge) {
   bool has_stalled = false;
   std::size_t actions = CountActions(from);
   ReduceOptions options;

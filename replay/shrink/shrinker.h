@@ -145,7 +145,7 @@ class Shrinker {
   std::optional<Quick> Impatient(const Scenario& from);
   Scenario Patient(Scenario variant) const;
   std::optional<Shrunk> ReduceStorm(const Scenario& from);
-  Shrunk ReduceWith(const Scenario& from, const internal::Judge& judge);
+  Shrunk ReduceWith(const Scenario& from, const CandidateJudge& judge);
   ScenarioResult RunVariant(const Scenario& variant, std::uint64_t max_steps);
   absl::StatusOr<ScenarioResult> RunWith(const Runner& runner, const Scenario& variant,
                                          const RunOutputs& outputs);

@@ -24,6 +24,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/regression.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/sim/adversaries/adversary.h"
 #include "stampede/sim/engine/checked_run.h"

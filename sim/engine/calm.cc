@@ -21,6 +21,7 @@ void Calm::Watch(const FaultState& faults, Time now, bool healed) {
                    : manual_timers_ || !faults.IsNone();
   if (!healed && !struck_) return;
   for (std::size_t slot = 0; slot < faults.nodes(); ++slot) {
+    if (faults.node(slot).IsNone()) continue;
     NodeFaults node = faults.node(slot);
     lingers_ = std::max({lingers_, node.slow * 2, node.disk_slow});
     if (node.clock_jump != Duration()) DisturbUntil(now);

@@ -43,7 +43,7 @@ bool CheckedRun::Advance(Time end, std::uint64_t until) {
 }
 
 // Returns false if the run can simply go on, also after its faults have just ended.
-bool CheckedRun::EndPhaseIfOver() {
+inline bool CheckedRun::EndPhaseIfOver() {
   if (HasRecovered() && !IsDriverInCharge()) {
     if (post_recovery_.is_due() && WaitsOnlyForRestart()) {
       Wait(AnyWorld::kForever);
@@ -59,7 +59,7 @@ bool CheckedRun::EndPhaseIfOver() {
 
 // Gives the turn to whoever decides what happens next: first the driver of a scenario or a trace,
 // then the idle check or an adversary such as a walk. Returns false if all leave it to the World.
-bool CheckedRun::ControllerActs() {
+inline bool CheckedRun::ControllerActs() {
   switch (driver_ == nullptr ? DriverAct::kPassed : driver_->Next(*this)) {
     case DriverAct::kPassed: break;
     case DriverAct::kActed: return true;

@@ -115,8 +115,8 @@ class CheckedRun {
  private:
   void RunUntil(std::uint64_t step);
   bool Advance(Time end, std::uint64_t until);
-  bool EndPhaseIfOver();
-  bool ControllerActs();
+  inline bool EndPhaseIfOver();
+  inline bool ControllerActs();
   std::uint64_t NextBoundary() const;
   void OnNoEvents();
 

@@ -4,9 +4,11 @@
 #define STAMPEDE_SIM_FAULTS_FAULT_STATE_H_
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <type_traits>
 #include <vector>
 
 #include "stampede/core/fields.h"
@@ -19,20 +21,20 @@ namespace stampede {
 
 // The faults of one node at one virtual time.
 struct NodeFaults {
-  bool paused = false;                 // the node takes no steps; its events wait
-  bool disk_full = false;              // files cannot grow, and see FullDiskBlocksSyncs()
   Duration slow;                       // added to the latency of all messages to and from it
   Duration disk_slow;                  // added to the latency of new syncs
   std::int64_t clock_rate = kMillion;  // per million
   Duration clock_jump;                 // applied once, with this state; not negative
+  Duration clock_set_back;             // the node's wall clock reads this much less, if it has one
+  bool paused = false;                 // the node takes no steps; its events wait
+  bool disk_full = false;              // files cannot grow, and see FullDiskBlocksSyncs()
   bool read_errors = false;            // reads of the node's file system fail, if it has one
   bool short_writes = false;
   bool sync_errors = false;
   bool resets = false;  // this and the next two strike the node's sockets, if it has any
   bool fragments = false;
   bool full_buffers = false;
-  Duration clock_set_back;  // the node's wall clock reads this much less, if it has one
-  bool stopped = false;     // its processes do not run, but its kernel does
+  bool stopped = false;  // its processes do not run, but its kernel does
   bool lost_replies = false;
   bool disk_hung = false;  // no sync completes, and writes succeed
   bool store_errors_before = false;
@@ -42,17 +44,26 @@ struct NodeFaults {
   bool store_short_pages = false;
   bool store_empty_pages = false;
   bool store_conflicts = false;
+  std::array<bool, 6> spare = {};  // in place of padding, for IsNone()
   STAMPEDE_FIELDS(NodeFaults, paused, disk_full, slow, disk_slow, clock_rate, clock_jump,
                   read_errors, short_writes, sync_errors, resets, fragments, full_buffers,
                   clock_set_back, stopped, lost_replies, disk_hung, store_errors_before,
                   store_errors_after, store_throttling, store_stale_lists, store_short_pages,
                   store_empty_pages, store_conflicts)
 
-  bool IsNone() const {  // branch-free: called for every node in every window
-    static constexpr NodeFaults kNone;
-    return WithFields(*this, [](const auto&... own) {
-      return WithFields(kNone, [&](const auto&... none) { return (int{own != none} | ...) == 0; });
-    });
+  STAMPEDE_LEFT_OUT(spare)
+
+  // It is called for every node in every window, so it compares whole words.
+  bool IsNone() const {
+    static_assert(std::has_unique_object_representations_v<NodeFaults>,
+                  "adjust the size of `spare`");
+    using Words = std::array<std::uint64_t, sizeof(NodeFaults) / 8>;
+    static constexpr Words kNone = std::bit_cast<Words>(NodeFaults());
+    const auto words = std::bit_cast<Words>(*this);
+    std::uint64_t differences = 0;
+#pragma GCC unroll 8
+    for (std::size_t i = 0; i < words.size(); ++i) differences |= words[i] ^ kNone[i];
+    return differences == 0;
   }
 };
 

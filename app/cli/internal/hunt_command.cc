@@ -94,8 +94,8 @@ int DryRun(const HuntArguments& options) {
   HuntPlan plan = options.plan;
   plan.time = std::chrono::seconds(2);
   plan.keep_going = true;
-  const auto measured = options.children.runner().Hunt(
-      plan, *options.chosen->runs, ListenForInterrupts(), {}, kProgressInterval);
+  const auto measured = HuntWith(options.children.runner(), plan, *options.chosen->runs,
+                                 ListenForInterrupts(), {}, kProgressInterval);
   if (!measured.ok()) return RefuseInput(measured.status());
   if (measured->totals.runs == 0) {
     return RefuseInput(absl::InvalidArgumentError("no run finished within 2 s"), "--dry-run");

@@ -18,6 +18,7 @@
 #include "stampede/replay/report/internal/timeline_calls.h"
 #include "stampede/replay/report/internal/timeline_rule.h"
 #include "stampede/replay/report/named_in_text.h"
+#include "stampede/scenarios/run_values.h"
 #include "stampede/sim/check_marks.h"
 #include "stampede/sim/traits_of_runs.h"
 
@@ -289,7 +290,7 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   }
   if (HasEffect(view, EffectKind::kWrite)) node.latest_write = view.step;
   if (HasEffect(view, EffectKind::kWrite) && !has_files)
-    event.writes = WritesOf(view, run()->DiskOf(view.node), node.written);
+    event.writes = WritesOf(view, DiskOf(*run(), view.node), node.written);
   for (const std::uint8_t mark : view.marks) {
     if (!stampede::internal::IsMarkOfCheck(marks_[mark])) event.marks.push_back(marks_[mark]);
   }

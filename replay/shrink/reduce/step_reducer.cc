@@ -39,7 +39,7 @@ bool IsOperation(const Step& step) {
 
 class StepReducer {
  public:
-  StepReducer(const Scenario& scenario, const internal::Judge& judge,
+  StepReducer(const Scenario& scenario, const internal::CandidateJudge& judge,
               const internal::ReduceOptions& options)
       : judge_(judge), options_(options), best_(scenario) {}
 
@@ -561,7 +561,7 @@ class StepReducer {
     run->span = Duration((run->span.microseconds() + unit - 1) / unit * unit);
   }
 
-  const internal::Judge& judge_;
+  const internal::CandidateJudge& judge_;
   const internal::ReduceOptions& options_;
   Scenario best_;
 
@@ -602,7 +602,7 @@ scenario::Scenario WithoutAction(scenario::Scenario scenario, std::size_t number
 
 }  // namespace
 
-Shrunk ReduceSteps(const scenario::Scenario& scenario, const Judge& judge,
+Shrunk ReduceSteps(const scenario::Scenario& scenario, const CandidateJudge& judge,
                    const ReduceOptions& options) {
   return scenario::edits::StepReducer(scenario, judge, options).Work();
 }

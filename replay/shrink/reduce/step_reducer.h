@@ -20,7 +20,7 @@ struct Shrunk {
 namespace internal {
 
 // Runs a candidate. The result has a violation only if the candidate is acceptable.
-using Judge = std::function<ScenarioResult(const scenario::Scenario&)>;
+using CandidateJudge = std::function<ScenarioResult(const scenario::Scenario&)>;
 
 struct ReduceOptions {
   // Polled before every run. If it returns true, the result is the best scenario so far.
@@ -34,7 +34,7 @@ struct ReduceOptions {
 // Failure-Inducing Input", 2002), then weakens steps, removes nodes, rounds times and resets
 // settings, until no single change helps. Deterministic except for `stop`. If the judge refuses
 // `scenario` itself, that is returned, and is not `finished`.
-Shrunk ReduceSteps(const scenario::Scenario& scenario, const Judge& judge,
+Shrunk ReduceSteps(const scenario::Scenario& scenario, const CandidateJudge& judge,
                    const ReduceOptions& options);
 
 // Removes single actions and lies while the scenario `fails`. Returns false if `stop` came before

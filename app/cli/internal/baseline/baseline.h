@@ -11,6 +11,7 @@
 #include "stampede/cli/internal/in_child.h"
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/baseline/baseline_hunt.h"
+#include "stampede/hunt/findings/finding_report.h"
 #include "stampede/replay/regression/regression.h"
 
 namespace stampede {
