@@ -40,7 +40,7 @@ absl::Status SyncFolder(const std::string& path) {
   // The folder may be writable but not readable, and some file systems have nothing to sync.
   if (opened.is_open() ? Uninterrupted([&] { return fsync(opened.get()); }) == 0 ||
                              errno == EINVAL || errno == EROFS || errno == ENOTSUP
-                       : errno == EACCES || errno == ENOENT)
+                       : errno == EACCES)
     return absl::OkStatus();
   return SystemError("cannot write " + folder);
 }

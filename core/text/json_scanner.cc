@@ -1,9 +1,11 @@
 #include "stampede/core/text/json_scanner.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <utility>
 
 #include "absl/strings/ascii.h"
-#include "stampede/core/text/json.h"
 
 namespace stampede {
 
@@ -14,29 +16,10 @@ void JsonScanner::SkipWhile(Fits fits) {
   if (ok()) at_ = at;
 }
 
-std::string_view JsonScanner::Rest() {
-  SkipSpace();
-  return ok() ? text_.substr(at_) : "";
-}
-
-bool JsonScanner::Enter(char opener) {
-  SkipSpace();
-  if (!Take(opener)) return Fail(opener == '[' ? "a list" : "an object");
-  SkipSpace();
-  return !Take(opener == '[' ? ']' : '}');
-}
-
-bool JsonScanner::Next(char opener) {
-  SkipSpace();
-  if (Take(',')) return true;
-  if (!Take(opener == '[' ? ']' : '}')) Fail(opener == '[' ? "',' or ']'" : "',' or '}'");
-  return false;
-}
-
 std::string_view JsonScanner::Key() {
   SkipSpace();
   const std::size_t begin = at_;
-  if (!text_.substr(at_).starts_with('"')) Fail("a key in quotes");
+  if (at_ == text_.size() || text_[at_] != '"') Fail("a key in quotes");
   SkipString();
   const std::string_view key = text_.substr(begin, at_ - begin);
   SkipSpace();
@@ -46,7 +29,7 @@ std::string_view JsonScanner::Key() {
 std::string_view JsonScanner::Value() {
   SkipSpace();
   const std::size_t begin = at_;
-  SkipValue(0);
+  at_ < text_.size() && text_[at_] == '"' ? SkipString() : SkipValue(0);
   return ok() ? text_.substr(begin, at_ - begin) : "";
 }
 
@@ -92,11 +75,12 @@ void JsonScanner::SkipValue(int depth) {
 
 void JsonScanner::SkipString() {
   if (!Take('"')) Fail("a string");
-  while (ok() && !Take('"')) {
-    if (at_ == text_.size() || static_cast<unsigned char>(text_[at_]) < 0x20) {
+  while (ok()) {
+    SkipWhile(
+        [](unsigned char byte) { return byte > '"' ? byte != '\\' : byte == ' ' || byte == '!'; });
+    if (Take('"')) return;
+    if (!Take('\\')) {
       Fail("the rest of a string");
-    } else if (!Take('\\')) {
-      SkipWhile([](unsigned char byte) { return byte >= 0x20 && byte != '"' && byte != '\\'; });
     } else if (Take('u')) {
       for (int i = 0; i < 4 && ok(); ++i) {
         const bool fits =
@@ -127,10 +111,6 @@ void JsonScanner::SkipDigits() {
   if (at_ == begin) Fail("a digit");
 }
 
-inline void JsonScanner::SkipSpace() {
-  if (at_ < text_.size() && (text_[at_] <= ' ' || text_[at_] == '/')) SkipSpaceAndComments();
-}
-
 void JsonScanner::SkipSpaceAndComments() {
   while (true) {
     if (comments_ && text_.substr(at_).starts_with("//")) {
@@ -143,23 +123,44 @@ void JsonScanner::SkipSpaceAndComments() {
   }
 }
 
-inline bool JsonScanner::Take(char letter) {
-  if (at_ == text_.size() || text_[at_] != letter || !ok()) return false;
-  ++at_;
-  return true;
-}
-
 bool JsonScanner::Fail(std::string_view expected) {
   if (ok()) expected_ = expected;
   return false;
 }
 
 std::string Unquoted(std::string_view string) {
-  if (string.find('\\') != std::string_view::npos) {
-    const Json json = Json::parse(string, nullptr, /*allow_exceptions=*/false);
-    if (json.is_string()) return json.get<std::string>();  // else it is not Unicode
+  std::string_view rest = string.substr(1, string.size() - 2);
+  const auto take_unit = [&rest] {
+    std::uint32_t unit = 0;
+    std::from_chars(rest.data() + 2, rest.data() + 6, unit, 16);
+    rest.remove_prefix(6);
+    return unit;
+  };
+  std::string text;
+  for (std::size_t plain; (plain = rest.find('\\')) != rest.npos;) {
+    text += rest.substr(0, plain);
+    rest.remove_prefix(plain);
+    if (rest[1] != 'u') {
+      const std::size_t named = std::string_view("ntrbf").find(rest[1]);
+      text += named == rest.npos ? rest[1] : "\n\t\r\b\f"[named];
+      rest.remove_prefix(2);
+      continue;
+    }
+    std::uint32_t letter = take_unit();
+    if (const std::string_view after = rest;
+        letter >> 10 == 0xD800 >> 10 && rest.starts_with("\\u")) {
+      const std::uint32_t low = take_unit();
+      if (low >> 10 == 0xDC00 >> 10) {
+        letter = 0x10000 + ((letter & 0x3FF) << 10 | (low & 0x3FF));
+      } else {
+        rest = after;
+      }
+    }
+    const int more = letter < 0x80 ? 0 : letter < 0x800 ? 1 : letter < 0x10000 ? 2 : 3;
+    text += static_cast<char>(more == 0 ? letter : (0xFF80U >> more) | letter >> (6 * more));
+    for (int i = more; i-- > 0;) text += static_cast<char>(0x80 | (letter >> (6 * i) & 0x3F));
   }
-  return std::string(string.substr(1, string.size() - 2));
+  return std::move(text.append(rest));
 }
 
 }  // namespace stampede

@@ -31,6 +31,8 @@ class JsonScanner {
   bool Next(char opener);
   // The next key of an object, with its quotes.
   std::string_view Key();
+  // Takes the next key if it is `key`, which Key() has once returned, and a colon follows at once.
+  bool TakeKey(std::string_view key);
   // The whole of the next value.
   std::string_view Value();
   // The next letters, digits, signs and points, for a caller who accepts more than JSON's numbers.
@@ -64,7 +66,46 @@ class JsonScanner {
   std::string expected_;
 };
 
-// The content of a string that a JsonScanner has returned.
+inline void JsonScanner::SkipSpace() {
+  if (at_ < text_.size() && text_[at_] == ' ' && ok()) ++at_;  // as after a comma or a colon
+  if (at_ < text_.size() && (text_[at_] <= ' ' || text_[at_] == '/')) SkipSpaceAndComments();
+}
+
+inline bool JsonScanner::Take(char letter) {
+  if (at_ == text_.size() || text_[at_] != letter || !ok()) return false;
+  ++at_;
+  return true;
+}
+
+inline std::string_view JsonScanner::Rest() {
+  SkipSpace();
+  return ok() ? text_.substr(at_) : "";
+}
+
+inline bool JsonScanner::TakeKey(std::string_view key) {
+  const std::string_view rest = Rest();
+  if (key.empty() || rest.size() <= key.size() || rest[key.size()] != ':' || !rest.starts_with(key))
+    return false;
+  at_ += key.size() + 1;
+  return true;
+}
+
+inline bool JsonScanner::Enter(char opener) {
+  SkipSpace();
+  if (!Take(opener)) return Fail(opener == '[' ? "a list" : "an object");
+  SkipSpace();
+  return !Take(opener == '[' ? ']' : '}');
+}
+
+inline bool JsonScanner::Next(char opener) {
+  SkipSpace();
+  if (Take(',')) return true;
+  if (!Take(opener == '[' ? ']' : '}')) Fail(opener == '[' ? "',' or ']'" : "',' or '}'");
+  return false;
+}
+
+// The content of a string that a JsonScanner has returned. Different contents stay different: bytes
+// that are not UTF-8 are copied, and a lone surrogate is encoded like any other code point.
 std::string Unquoted(std::string_view string);
 
 }  // namespace stampede

@@ -40,8 +40,7 @@ absl::StatusOr<std::string_view> DecodedText(std::string_view bytes, std::string
   while (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
   bytes = bytes.substr(0, bytes.find_last_not_of(std::string_view("\0\x1A", 2)) + 1);
   // Further on, a NUL is damage, of which the file's reader knows more.
-  constexpr std::size_t kBeginning = 64;
-  if (bytes.substr(0, kBeginning).find('\0') == bytes.npos) return bytes;
+  if (bytes.substr(0, 4).find('\0') == bytes.npos) return bytes;
   return absl::InvalidArgumentError(
       "the file begins with NUL bytes, so it is neither UTF-8 nor UTF-16 with a byte-order mark. "
       "If it is text, convert it, as with `iconv -f UTF-16LE -t UTF-8`");
@@ -49,8 +48,9 @@ absl::StatusOr<std::string_view> DecodedText(std::string_view bytes, std::string
 
 std::string_view WithLineFeeds(std::string_view text, std::string& copy) {
   if (text.find('\r') == text.npos && text.find(kByteOrderMark) == text.npos) return text;
+  const absl::string_view lone_cr = text.find('\n') == text.npos ? "\n" : "\r";
   copy = absl::StrReplaceAll(absl::string_view(text.data(), text.size()),
-                             {{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", "\n"}});
+                             {{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", lone_cr}});
   absl::StrReplaceAll({{"\n\xEF\xBB\xBF", "\n"}}, &copy);
   return copy;
 }

@@ -23,8 +23,8 @@ inline std::size_t StartOfLetter(std::string_view text, std::size_t at) {
 // which a crash or an old tool ends a file. Bytes that are not UTF-8 are left to the file's reader.
 absl::StatusOr<std::string_view> DecodedText(std::string_view bytes, std::string& copy);
 
-// Replaces CR, CRLF and the CR CR LF of Python's csv module on Windows with LF. Removes the
-// byte-order marks between concatenated files.
+// Replaces CRLF and the CR CR LF of Python's csv module on Windows with LF, and also CR if the text
+// has no LF. Removes the byte-order marks between concatenated files.
 std::string_view WithLineFeeds(std::string_view text, std::string& copy);
 
 // Both.

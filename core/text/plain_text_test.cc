@@ -43,7 +43,7 @@ TEST(PlainText, HasOneKindOfLineEnds) {
   EXPECT_EQ(Plain("a\r\r\nb\r\r\n"), "a\nb\n");
   EXPECT_EQ(Plain("a\rb\r"), "a\nb\n");
   EXPECT_EQ(Plain("a\r\nb"), "a\nb");
-  EXPECT_EQ(Plain("a\rb\nc\r\n"), "a\nb\nc\n");
+  EXPECT_EQ(Plain("a\rb\nc\r\n"), "a\rb\nc\n");  // a CR among LFs is text
   EXPECT_EQ(Plain("{\"a\": \"\\\"\"}\r\n[\"\\\"\",\"x\"]\r\n"),
             "{\"a\": \"\\\"\"}\n[\"\\\"\",\"x\"]\n");
 }

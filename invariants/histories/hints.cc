@@ -51,7 +51,7 @@ void AddHints(std::string_view text, const ReadOptions& options, const RecordedH
   const bool has_open_lines = recorded.format == HistoryFormat::kCsv ||
                               recorded.format == HistoryFormat::kHistoryTxt ||
                               recorded.format == HistoryFormat::kJepsen;
-  if (const std::size_t last = text.rfind('\n') + 1;
+  if (const std::size_t last = text.find_last_of("\r\n") + 1;
       has_open_lines && last < text.size() && passes(text.substr(0, last), options)) {
     report.warnings.emplace_back(
         "the violation rests on the last line, which has no line end: the file may be cut off");

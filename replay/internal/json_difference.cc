@@ -1,5 +1,6 @@
 #include "stampede/replay/internal/json_difference.h"
 
+#include "absl/strings/str_join.h"
 #include "stampede/core/text/json.h"
 #include "stampede/replay/internal/json_spans.h"
 
@@ -35,8 +36,7 @@ bool WalkFrom(const JsonDifference& here,
                                                      : "";
     if (!WalkFrom({&here, after[i].key, i, old, after[i].value}, visit)) return false;
   }
-  for (std::size_t n = 0; n < before.size(); ++n) {
-    const std::size_t i = is_list ? before.size() - 1 - n : n;
+  for (std::size_t i = 0; i < before.size(); ++i) {
     const bool is_gone =
         is_list ? i >= after.size() : FindMember(after, before[i].key, likely).empty();
     if (is_gone && !WalkFrom({&here, before[i].key, i, before[i].value, ""}, visit)) return false;
@@ -72,14 +72,25 @@ void WalkDifferences(std::string_view before, std::string_view after,
 }
 
 std::string StateChangesText(std::string_view before, std::string_view now) {
-  std::string text = "[";
+  std::vector<std::string> changes;
+  // The changes are applied in order, so a list must lose its last element first.
+  std::ptrdiff_t removals = 0;  // from one list, at the end of `changes`
+  const char* list = nullptr;
   WalkDifferences(before, now, [&](const JsonDifference& place) {
     if (place.has_parts()) return JsonWalk::kInto;
-    AppendPathAsJson(place, text += text.size() == 1 ? "[[" : ",[[");
+    std::string text = "[[";
+    AppendPathAsJson(place, text);
     text.append(place.after.empty() ? "]" : "],").append(place.after).append("]");
+    const char* const shortened =
+        place.after.empty() && place.key.empty() && place.parent != nullptr
+            ? place.parent->before.data()
+            : nullptr;
+    removals = shortened != nullptr && shortened == list ? removals + 1 : 0;
+    list = shortened;
+    changes.insert(changes.end() - removals, std::move(text));
     return JsonWalk::kPast;
   });
-  return text + "]";
+  return "[" + absl::StrJoin(changes, ",") + "]";
 }
 
 std::vector<FieldDifference> FieldDifferences(const Json& a, const Json& b, std::size_t most,

@@ -33,13 +33,13 @@ struct JsonDifference {
 enum class JsonWalk : std::uint8_t { kInto, kPast, kStop };
 
 // Visits the whole values if they differ, and on kInto those of their parts that differ. Objects
-// are compared by key, and lists by index. What `after` has comes first. What it lacks of a list
-// comes from the end. REQUIRES: both are as JsonLine() writes them, and kInto only if has_parts().
+// are compared by key, and lists by index. What `after` has comes first.
+// REQUIRES: both are as JsonLine() writes them, and kInto only if has_parts().
 void WalkDifferences(std::string_view before, std::string_view after,
                      absl::FunctionRef<JsonWalk(const JsonDifference&)> visit);
 
 // The changes between two states of a node, as a JSON list: [path, value] sets a value, and [path]
-// removes one. A path is a list of keys and indices.
+// removes one. A path is a list of keys and indices. Removals from a list are ordered from its end.
 std::string StateChangesText(std::string_view before, std::string_view now);
 
 // Every leaf that differs, at most `most` of them. Values are truncated to `width`.

@@ -26,8 +26,9 @@ TEST(WalkDifferences, ComparesObjectsByKey) {
               ElementsAre("b.c 2>[]", "new >null", "gone 3>"));
 }
 
-TEST(WalkDifferences, ShortensAListFromItsEnd) {
-  EXPECT_THAT(Leaves("[1,2,3,4]", "[1,5]"), ElementsAre("1 2>5", "3 4>", "2 3>"));
+TEST(WalkDifferences, ComparesListsByIndex) {
+  EXPECT_THAT(Leaves("[1,2,3,4]", "[1,5]"), ElementsAre("1 2>5", "2 3>", "3 4>"));
+  EXPECT_EQ(StateChangesText("[[1,2],[3,4]]", "[[],[]]"), "[[[0,1]],[[0,0]],[[1,1]],[[1,0]]]");
   EXPECT_THAT(Leaves("[[1],2]", "[[0],5]", JsonWalk::kStop), ElementsAre("0.0 1>0"));
 }
 

@@ -131,6 +131,10 @@ ScenarioResult Shrinker::Accept(const Scenario& variant, const Violation& like,
   if (!guard_->Admits(variant)) return {};
   ScenarioResult result = run();
   if (!FailsAlike(result.run, like) || !guard_->KeepsPromise(variant)) return {};
+  // A baseline may have another bug, which needs no permanent fault.
+  if (limits_.only_reduces && result.run.violation->kind != like.kind &&
+      IsOfLiveness(like.invariant))
+    return {};
   if (limits_.is_old && limits_.is_old(variant, *result.run.violation)) return {};
   return result;
 }
@@ -232,7 +236,8 @@ bool Shrinker::Keep(Measured candidate) {
       std::pair(candidate.cost.Total(), candidate.cost) <=
           std::pair(best_timed_.cost.Total(), best_timed_.cost))
     best_timed_ = candidate;
-  const bool is_shorter = candidate.cost.lines < best_.cost.lines;
+  const bool is_shorter = std::pair(candidate.cost.needs_permanent_fault, candidate.cost.lines) <
+                          std::pair(best_.cost.needs_permanent_fault, best_.cost.lines);
   if (is_shorter) confirmations_ = 0;
   if (candidate.cost <= best_.cost) best_ = std::move(candidate);
   return is_shorter;

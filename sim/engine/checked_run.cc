@@ -20,7 +20,7 @@ namespace stampede {
 void CheckedRun::RunUntil(std::uint64_t step) {
   checks_->Refresh();
   while (!ended() && steps() < step) {
-    if (EndPhaseIfOver() || ControllerActs()) continue;
+    if (UpdatePhase() || ControllerActs()) continue;
     if (!Advance(AnyWorld::kForever, std::min(step, NextBoundary()))) OnNoEvents();
   }
 }
@@ -42,8 +42,9 @@ bool CheckedRun::Advance(Time end, std::uint64_t until) {
   return true;
 }
 
-// Returns false if the run can simply go on, also after its faults have just ended.
-inline bool CheckedRun::EndPhaseIfOver() {
+// Begins the next phase if it is due. Returns true if that has taken the turn, by a step or by
+// ending the run.
+inline bool CheckedRun::UpdatePhase() {
   if (HasRecovered() && !IsDriverInCharge()) {
     if (post_recovery_.is_due() && WaitsOnlyForRestart()) {
       Wait(AnyWorld::kForever);

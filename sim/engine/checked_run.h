@@ -115,7 +115,7 @@ class CheckedRun {
  private:
   void RunUntil(std::uint64_t step);
   bool Advance(Time end, std::uint64_t until);
-  inline bool EndPhaseIfOver();
+  inline bool UpdatePhase();
   inline bool ControllerActs();
   std::uint64_t NextBoundary() const;
   void OnNoEvents();

@@ -87,7 +87,8 @@ void AnyCoverageCounter::OnHeal(const FaultState& lasting, const Replicas& repli
   }
 }
 
-void AnyCoverageCounter::Count(StruckBy fault, std::size_t slot, const Replicas& replicas) {
+[[gnu::always_inline]] inline void AnyCoverageCounter::Count(StruckBy fault, std::size_t slot,
+                                                             const Replicas& replicas) {
   if (slot >= slots_.replicas) return;
   ++counts_.by_role[role_at_[slot] + static_cast<std::size_t>(fault)];
   if (statuses_ == 0) return;

@@ -102,7 +102,7 @@ class AnyCoverageCounter {
   bool IsUp(std::size_t slot, const Replicas& replicas) const {
     return slot < slots_.replicas && replicas.up.Contains(slots_.IdOf(slot));
   }
-  void Count(StruckBy fault, std::size_t slot, const Replicas& replicas);
+  inline void Count(StruckBy fault, std::size_t slot, const Replicas& replicas);
   void CountNew(std::size_t slot, const NodeFaults& is, const NodeFaults& was,
                 const Replicas& replicas);
   void CountNewCuts(const FaultState& faults, const FaultState& before, const Replicas& replicas);

@@ -214,7 +214,7 @@ std::vector<ColumnRole> RolesOfSkippedColumns(std::string_view text, const ReadO
     if (!keeps_values && !may_hold_statuses) continue;
     // Most columns are ruled out by the start of a long file.
     if (!keeps_values && text.size() > kSample &&
-        SurveyOf(text.substr(0, text.rfind('\n', kSample)), options, column, false)
+        SurveyOf(text.substr(0, text.find_last_of("\r\n", kSample)), options, column, false)
                 .answer_words.size() > 2)
       continue;
     const Survey survey = SurveyOf(text, options, column, keeps_values);

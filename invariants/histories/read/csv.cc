@@ -22,29 +22,22 @@ namespace {
 constexpr std::size_t kMostTitleLines = 30;  // lines searched for the column names
 constexpr std::size_t kLongestTitles = 10'000;
 
-// Takes the line end at the scanner, if there is one. They are those of WithLineFeeds().
-std::string_view TakeLineEnd(TextScanner& scanner) {
-  if (scanner.peek() != '\n' && scanner.peek() != '\r') return "";
-  const std::string_view rest = scanner.rest_of_record();
-  const std::size_t size = rest.starts_with("\r\r\n") ? 3 : rest.starts_with("\r\n") ? 2 : 1;
-  scanner.SkipLineEnd(size);
-  return rest.substr(0, size);
+// A table's first line end decides whether its rows end with LF or with CR.
+char LineEndOf(std::string_view text) {
+  const std::size_t end = text.find_first_not_of('\r', text.find_first_of("\r\n"));
+  return end != text.npos && text[end] != '\n' ? '\r' : '\n';
 }
 
 // Reads the next row. A quoted field may contain separators, line breaks and doubled quotes.
-absl::Status TakeRow(TextScanner& scanner, char separator, std::vector<std::string>& fields) {
+absl::Status TakeRow(TextScanner& scanner, char separator, char line_end,
+                     std::vector<std::string>& fields) {
   fields.assign(1, "");
   bool quoted = false;
   if (scanner.rest().starts_with(kByteOrderMark))
     scanner.Skip(kByteOrderMark.size());  // of a joined file
   while (!scanner.done()) {
-    if (const std::string_view end = TakeLineEnd(scanner); !end.empty()) {
-      if (!quoted) return absl::OkStatus();
-      fields.back() += end;
-      continue;
-    }
     const char letter = scanner.peek();
-    scanner.Skip(1);
+    letter == line_end ? scanner.SkipLineEnd() : scanner.Skip(1);
     if (quoted) {
       if (letter != '"') {
         fields.back() += letter;
@@ -59,7 +52,9 @@ absl::Status TakeRow(TextScanner& scanner, char separator, std::vector<std::stri
       quoted = true;
     } else if (letter == separator) {
       fields.emplace_back();
-    } else {
+    } else if (letter == line_end) {
+      return absl::OkStatus();
+    } else if (letter != '\r') {
       fields.back() += letter;
     }
   }
@@ -84,6 +79,7 @@ bool IsEmpty(const std::vector<std::string>& row) {
 // The columns of a table and their separator.
 struct Columns {
   char separator = ',';
+  char line_end = '\n';
   std::vector<std::string> titles;
   std::vector<std::optional<CallField>> fields;  // by column
   std::vector<RecordField> of_events;            // by column
@@ -136,7 +132,7 @@ Columns ColumnsOf(std::string_view line, const ReadOptions& options) {
     Columns columns;
     columns.separator = separator;
     TextScanner scanner(line);
-    if (!TakeRow(scanner, separator, columns.titles).ok()) continue;
+    if (!TakeRow(scanner, separator, '\n', columns.titles).ok()) continue;
     std::size_t known = 0;
     for (std::string& title : columns.titles) {
       title = Trimmed(title);
@@ -152,15 +148,17 @@ Columns ColumnsOf(std::string_view line, const ReadOptions& options) {
 
 // Reads the column names, skipping the lines above them. `above` counts the non-blank ones.
 Columns FindColumns(TextScanner& scanner, const ReadOptions& options, std::uint64_t& above) {
+  const char line_end = LineEndOf(scanner.rest());
   TextScanner ahead = scanner;
   std::optional<Columns> first;
   for (std::size_t i = 0; i < kMostTitleLines && !ahead.done(); ++i) {
     const std::string_view line =
-        ahead.TakeUntil([](char letter) { return letter == '\n' || letter == '\r'; });
-    TakeLineEnd(ahead);
+        ahead.TakeUntil([line_end](char letter) { return letter == line_end; });
+    if (!ahead.done()) ahead.SkipLineEnd();
     if (line.find_first_not_of(" \t\r") == line.npos) continue;
     if (line.size() > kLongestTitles) break;
     Columns columns = ColumnsOf(line, options);
+    columns.line_end = line_end;
     if (columns.has_operations() || columns.has_events()) {
       scanner = ahead;
       return columns;
@@ -330,7 +328,7 @@ absl::StatusOr<bool> TakeFullRow(TextScanner& scanner, const Columns& columns, s
   while (!scanner.done()) {
     line = scanner.line();
     scanner.BeginRecord(1);  // with the line break
-    if (auto status = TakeRow(scanner, columns.separator, row); !status.ok()) {
+    if (auto status = TakeRow(scanner, columns.separator, columns.line_end, row); !status.ok()) {
       return InLine(line, status);
     }
     scanner.EndRecord();

@@ -36,20 +36,43 @@ class RecordReader {
   }
 
  private:
+  // The fields that SetField() would fill with a plain string as it is.
+  static std::string* WordOf(RecordField field, Record& record) {
+    return field == kTypeField       ? &record.type
+           : field == kFunctionField ? &record.function
+           : field == kKeyField      ? &record.key
+                                     : nullptr;
+  }
+
   absl::Status ReadField(JsonScanner& json, Record& record, unsigned& had) {
-    const std::string_view key = json.Key();
-    if (!json.ok()) return absl::OkStatus();
     // Most lines have the keys of the line before.
     if (had == 0) next_key_ = 0;
     if (next_key_ == keys_.size()) keys_.emplace_back();
     Key& known = keys_[next_key_++];
-    if (known.json != key) known = {std::string(key), Unquoted(key), RecordFieldOf(Unquoted(key))};
+    if (!json.TakeKey(known.json)) {
+      const std::string_view key = json.Key();
+      if (!json.ok()) return absl::OkStatus();
+      known = {std::string(key), Unquoted(key), RecordFieldOf(Unquoted(key))};
+    }
     if ((had & known.field) != 0)
       return absl::InvalidArgumentError("the key '" + std::string(NameOfField(known.field)) +
                                         "' stands twice");
     had |= known.field | kSome;
     datum_.Clear();
-    if (auto status = ReadJson(json, datum_, 0); !status.ok() || !json.ok()) return status;
+    if (std::string* word = WordOf(known.field, record);
+        word != nullptr && json.Rest().starts_with('"')) {
+      const std::string_view string = json.Value();
+      if (!json.ok()) return absl::OkStatus();
+      if (string[1] != ':' && string.find('\\') == string.npos) {
+        record.has_key |= known.field == kKeyField;
+        word->clear();
+        word->append(string.data() + 1, string.size() - 2);
+        return absl::OkStatus();
+      }
+      datum_ = Datum::Text(Unquoted(string));
+    } else if (auto status = ReadJson(json, datum_, 0); !status.ok() || !json.ok()) {
+      return status;
+    }
     return SetField(known.field, known.name, datum_, record, passed_over_);
   }
 

@@ -82,13 +82,14 @@ class TextScanner {
   }
   // Advances by `letters` characters. REQUIRES: none of them is a line break.
   void Skip(std::size_t letters) { at_ += letters; }
-  void SkipLineEnd(std::size_t letters) {
-    at_ += letters;
+  void SkipLineEnd() {
+    ++at_;
     ++line_;
   }
   // Advances by `letters` characters of any kind.
   void SkipText(std::size_t letters) {
-    line_ += static_cast<std::uint32_t>(std::ranges::count(text_.substr(at_, letters), '\n'));
+    const std::string_view text = text_.substr(at_, letters);
+    for (std::size_t i = text.find('\n'); i != text.npos; i = text.find('\n', i + 1)) ++line_;
     at_ += letters;
   }
 

@@ -19,7 +19,9 @@ TEST(Notation, ReadsWhatRecordersWriteAsJson) {
             "[null,5,5,\"\xC3\xA9\xF0\x9F\x98\x80\"]");
   EXPECT_EQ(AsJson("\"caf\xE9\""), "\"caf\xE9\"");
   EXPECT_NE(AsJson("18446744073709551617"), AsJson("18446744073709551618"));
-  EXPECT_EQ(AsJson(R"("\ud800")"), R"("\\ud800")");
+  EXPECT_EQ(AsJson(R"("\ud800\u0041")"), AsJson(R"("\uD800A")"));
+  EXPECT_NE(AsJson(R"("\ud800")"), AsJson(R"("\\ud800")"));
+  EXPECT_EQ(AsJson("\"\xE9\\/\\u20ac\""), "\"\xE9/\xE2\x82\xAC\"");
   EXPECT_EQ(AsJson("[1 2]"), "not JSON: expected ',' or ']', found '2]'");
   EXPECT_EQ(AsJson(R"("a\u00e9\ud83d\ude00\n\"")", ReadEdn),
             AsJson(R"("a\u00e9\ud83d\ude00\n\"")"));
@@ -38,8 +40,9 @@ TEST(Notation, ReadsEachFormOfADate) {
         "2026-10-01 07:00:00.5"})
     EXPECT_TRUE(is_seven(text, 5)) << text;
   EXPECT_TRUE(is_seven("2026-10-01 12:30+05:30", 0));
-  for (const char* text :
-       {"2026-02-30T07:00:00Z", "2026-10-01T25:00:00Z", "2026-10-01 07:00:00 CEST", "2026-10-01"})
+  EXPECT_TRUE(is_seven("2026-10-01T06:59:60.4Z", 4));
+  for (const char* text : {"2026-02-30T07:00:00Z", "2026-10-01T25:00:00Z",
+                           "2026-10-01 07:00:00 CEST", "2026-10-01 07:00:00Z PM", "2026-10-01"})
     EXPECT_FALSE(ReadTime(Datum::Text(text)).ok()) << text;
 }
 
@@ -48,7 +51,7 @@ TEST(Notation, ALineEndInAQuotedCellIsAPartOfItsValue) {
     std::string table = "client,call,return,op,value";
     for (const char* row : {"1,1,2,write,\"a\r\nb\"", "1,3,4,write,\"a\nb\""})
       table.append(end).append(row);
-    const auto recorded = ReadHistory(table, {});
+    const auto recorded = ReadHistory(table, ReadOptions());
     ASSERT_TRUE(recorded.ok()) << recorded.status();
     EXPECT_NE(recorded->history.events[0].a, recorded->history.events[2].a);
   }

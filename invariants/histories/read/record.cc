@@ -71,25 +71,34 @@ std::optional<RecordTime> ReadDate(std::string_view text) {
   constexpr std::size_t kMinute = std::string_view("2026-10-01T09:00").size();
   if (text.size() < kMinute || std::string_view("Tt _").find(text[kDay]) == text.npos)
     return std::nullopt;
-  std::string date(text.substr(0, text.find_first_not_of("0123456789:.,", kMinute)));
-  std::string_view zone =
-      text.substr(std::min(text.find_first_not_of(' ', date.size()), text.size()));
+  std::string date(text.substr(0, text.find_first_not_of("0123456789:", kMinute)));
+  std::string_view zone = text.substr(date.size());
   RecordTime time;
+  // Abseil would drop the fraction of a leap second, and digits beyond nanoseconds.
+  if (zone.starts_with('.') || zone.starts_with(',')) {
+    const std::size_t end = std::min(zone.find_first_not_of("0123456789", 1), zone.size());
+    if (end == 1) return std::nullopt;
+    time.fraction = FractionOf(zone.substr(1, end - 1));
+    zone.remove_prefix(end);
+  }
+  zone.remove_prefix(std::min(zone.find_first_not_of(' '), zone.size()));
   time.kind = zone.empty() ? RecordTime::Kind::kLocalDate : RecordTime::Kind::kDate;
   for (const std::string_view utc : {"", "UTC", "GMT", "{GMT}", "{UTC}"}) {
     if (zone == utc) zone = "Z";
   }
   date[kDay] = 'T';
   std::ranges::replace(date, '/', '-');
-  std::ranges::replace(date, ',', '.');
   if (date.size() == kMinute) date += ":00";
-  absl::Time read;
-  if (!absl::ParseTime(absl::RFC3339_full, date.append(zone.substr(0, zone.find(' '))), &read,
-                       nullptr))
-    return std::nullopt;
-  time.whole = absl::ToUnixSeconds(read);
-  const absl::Duration fraction = read - absl::FromUnixSeconds(time.whole);
-  time.fraction = static_cast<std::uint64_t>(absl::ToInt64Nanoseconds(fraction)) * 1'000'000'000;
+  date += zone[0] == '+' || zone[0] == '-' ? zone.substr(0, zone.find(' ')) : zone;
+  // Parsing takes longer than checking an operation, and many operations share their second.
+  thread_local std::string known;
+  thread_local absl::Time second;
+  if (date != known) {
+    known.clear();
+    if (!absl::ParseTime(absl::RFC3339_sec, date, &second, nullptr)) return std::nullopt;
+    known = std::move(date);
+  }
+  time.whole = absl::ToUnixSeconds(second);
   return time;
 }
 
@@ -163,7 +172,7 @@ absl::Status SetProcess(const Datum& datum, Record& record) {
 // Sets `word` without the leading colon that Jepsen's keywords keep when written as strings.
 absl::Status SetWord(const Datum& datum, std::string_view where, std::string& word) {
   if (!datum.is_word()) return Expected("a string", ShowDatum(datum), where);
-  word = datum.text.starts_with(':') ? datum.text.substr(1) : datum.text;
+  word.assign(datum.text, datum.text.starts_with(':') ? 1 : 0);
   return absl::OkStatus();
 }
 

@@ -11,6 +11,7 @@
 #include "stampede/hunt/findings/explain_run.h"
 #include "stampede/hunt/findings/finding_page.h"
 #include "stampede/hunt/findings/finding_report.h"
+#include "stampede/invariants/liveness.h"
 #include "stampede/replay/readable.h"
 #include "stampede/scenarios/internal/layout_json.h"
 
@@ -142,6 +143,9 @@ class ReportBuilder {
       report_.assumptions =
           internal::FindAssumptions(protocol_, shrunk_->shrunk.scenario, report_.shown_violation(),
                                     /*is_shrunk=*/true, runner_);
+      if (IsOfLiveness(like.invariant) && report_.shown_violation().kind != like.kind)
+        report_.assumptions.emplace_back(
+            "The original run had permanent faults. This one fails without them.");
     } else if (recorded_run_.violation.has_value()) {
       if (!told_.has_value())
         told_ = report::TellRun(recorded_run_,

@@ -29,6 +29,20 @@ absl::StatusOr<ShrinkReport> ShrinkWithin(const ShrinkLimits& limits,
   if (!called.ok() || called->death.has_value()) return report;
   if (auto test = ParseScenario(called->value, protocol.vocabulary()); test.ok())
     report->test = *std::move(test);
+  // The test of a stuck run reports an earlier time.
+  if (report->test.has_value() && IsOfLiveness(violation.invariant)) {
+    const auto run = [&] {
+      return internal::ResultText(runner.RunScenario(protocol, *report->test, {}));
+    };
+    const RunOutcome its =
+        internal::ReadResult<ScenarioResult>(runner.KeepingStart(protocol, *report->test, run))
+            .value_or(ScenarioResult())
+            .run;
+    if (internal::ViolatesSameInvariant(its, violation)) {
+      report->violation = *its.violation;
+      report->steps = its.steps;
+    }
+  }
   return report;
 }
 

@@ -85,8 +85,9 @@ FileInFolder ClassifyFile(const std::string& file, const ReadOptions& options) {
   if (is_data && options.format.has_value()) return kHistory;
   std::string copy;
   const auto plain = PlainText(*bytes, copy);
-  // A crash may leave NULs at the end of a history.
-  const std::string_view text = plain.value_or(std::string_view(bytes->c_str()));
+  // A history in an encoding that we refuse must not be skipped.
+  if (!plain.ok()) std::erase(copy = *bytes, '\0');
+  const std::string_view text = plain.value_or(copy);
   if (text.empty() && !(is_data && plain.ok())) return kOther;
   if (internal::MayBeHistory(text, options)) {
     // A node's log may quote its requests.
