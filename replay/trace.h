@@ -35,7 +35,7 @@ struct Behaviour {
 };
 // Increase this when a change in `sim/` alters recorded runs. For a change in a protocol, increase
 // the protocol's kBehaviour (docs/contract.md).
-inline constexpr std::uint32_t kWorldBehaviour = 3;
+inline constexpr std::uint32_t kWorldBehaviour = 4;
 
 // When a held message was released: at the start of `window`, or after the role change that `input`
 // caused.

@@ -85,6 +85,7 @@ enum class Defect : std::uint8_t {
   kBackoffNeverReset,
   kStallCountNeverReset,
   kPrepareIsNoSignOfLife,
+  kTimerKeepsBackoff,
   // Harmless changes: no check may report them.
   kStartViewCommitLow,
   kBackupsSendLogs,
@@ -164,6 +165,7 @@ constexpr auto EnumNames(Defect) {
       "backoff-never-reset",
       "stall-count-never-reset",
       "prepare-is-no-sign-of-life",
+      "timer-keeps-backoff",
       "start-view-commit-low",
       "backups-send-logs",
   });

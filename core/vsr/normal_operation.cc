@@ -270,8 +270,17 @@ void ReplicaStep::ExecuteUpTo(OpNumber heard) {
 // would make every later failover slow. If the count of stalled heartbeats stayed, a busy primary
 // would leave its view: each heartbeat finds some operation on its way.
 void ReplicaStep::NoteProgress() {
-  if (!Planted(Defect::kBackoffNeverReset)) self_.fruitless_views = 0;
+  if (!Planted(Defect::kBackoffNeverReset)) ResetBackoff();
   if (!Planted(Defect::kStallCountNeverReset)) self_.stalled_heartbeats = 0;
+}
+
+// The message that lets a backup execute has already set its timer, with the doubled wait. If the
+// primary fails right after that message, no later one shortens the wait.
+void ReplicaStep::ResetBackoff() {
+  if (self_.fruitless_views == 0) return;
+  self_.fruitless_views = 0;
+  const bool is_backup = self_.status == Status::kNormal && !IsPrimary();
+  if (is_backup && !Planted(Defect::kTimerKeepsBackoff)) SetViewTimer();
 }
 
 // Steps 5 and 7: every replica executes the operation and records its result; only the primary

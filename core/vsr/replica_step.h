@@ -84,6 +84,7 @@ class ReplicaStep {
   void StayAfterHeartbeat();
   void ExecuteUpTo(OpNumber heard);
   void NoteProgress();
+  void ResetBackoff();
   void Execute(const Entry& entry);
   void OpenSession(const Entry& entry);
   void EvictOldestSession();

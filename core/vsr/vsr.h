@@ -26,7 +26,7 @@ namespace stampede {
 struct Vsr {
   static constexpr std::string_view kName = "vsr";
   static constexpr std::string_view kTitle = "Viewstamped Replication";
-  static constexpr std::uint32_t kBehaviour = 1;
+  static constexpr std::uint32_t kBehaviour = 2;
   static constexpr Guarantees kGuarantees = {Guarantee::kTermsRestartWithEpochs,
                                              Guarantee::kConvergesWhenIdle,
                                              Guarantee::kFinishesRecovery};
