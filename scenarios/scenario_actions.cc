@@ -99,7 +99,7 @@ bool ScenarioDriver::Perform(const scenario::Invoke& action, std::size_t index, 
   responses_until_ = run.now() + Seconds(10);
   const std::uint16_t client = action.client.index();
   const std::uint64_t number = ++asked_[client];
-  last_operations_[client] = action.operation;
+  may_retry_.insert(client);
   if (run.healed()) invoked_after_healing_.emplace(client, number);
   if (action.answers.has_value() && !tolerant_) unanswered_[{client, number}] = index;
   return true;

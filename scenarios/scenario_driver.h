@@ -251,7 +251,7 @@ class ScenarioDriver final : public RunDriver {
   bool has_healed_all_ = false;
   bool has_healed_permanently_ = false;  // by a step `heal`
   Time latest_step_at_;
-  std::map<std::uint16_t, std::string> last_operations_;  // by client, until the ending retries it
+  std::set<std::uint16_t> may_retry_;  // clients whose last operation the ending has not retried
   std::set<std::pair<std::uint16_t, std::uint64_t>> invoked_after_healing_;  // clients and numbers
   bool is_ending_ = false;
   internal::StepEffects effects_;

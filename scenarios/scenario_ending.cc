@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "stampede/core/values/value_writer.h"
 #include "stampede/scenarios/run_values.h"
 #include "stampede/scenarios/scenario_driver.h"
 
@@ -63,14 +64,18 @@ std::string ScenarioDriver::WhatIsOpen(const CheckedRun& run) const {
 
 // Clients do not insist while a step may still look at the nodes.
 bool ScenarioDriver::NeedsRetry(std::uint16_t client, const CheckedRun& run) const {
-  return !run.settings().insist && last_operations_.contains(client) &&
+  return !run.settings().insist && may_retry_.contains(client) &&
          run.world().workload().HasGivenUp(client) && !run.world().workload().HasWork(client);
 }
 
 void ScenarioDriver::RetryLastOperations(CheckedRun& run) {
   for (std::uint16_t client = 0; client < scenario_->clients && !run.ended(); ++client) {
     if (!NeedsRetry(client, run)) continue;
-    run.Do(InvokeOperation{NodeId::Client(client), last_operations_.extract(client).mapped(), {}});
+    may_retry_.erase(client);
+    const std::string retry = internal::WrittenAsText([&](internal::ValueWriter& out) {
+      run.values().WriteRetry(run.world().nodes(), client, out);
+    });
+    run.Do(InvokeOperation{NodeId::Client(client), retry, {}});
     while (!run.ended() && run.AdvanceBefore(run.now() + Microseconds(1))) {
     }
   }

@@ -61,6 +61,9 @@ class ProtocolValues final : public AnyValues {
     if (status.ok()) Nodes::Of(nodes).workload().Enqueue(client, std::move(operation));
     return status;
   }
+  void WriteRetry(AnyNodes& nodes, std::uint16_t client, ValueWriter& out) const override {
+    WriteValue(out, Nodes::Of(nodes).workload().NextRetry(client));
+  }
   bool KindsDiffer([[maybe_unused]] const AnyOptions& options,
                    [[maybe_unused]] std::uint64_t key) const override {
     if constexpr (kHasOperationKinds<P>) {

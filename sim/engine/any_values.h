@@ -34,6 +34,8 @@ class AnyValues {
   // Appends an operation, in JSON, to the client's script.
   virtual absl::Status Enqueue(std::string_view operation, std::uint16_t client,
                                AnyNodes& nodes) const = 0;
+  // Writes a new operation that is like the last one of the client's script.
+  virtual void WriteRetry(AnyNodes& nodes, std::uint16_t client, ValueWriter& out) const = 0;
   // Whether operations of different kinds differ, where they are drawn under `key`.
   virtual bool KindsDiffer(const AnyOptions& options, std::uint64_t key) const = 0;
 

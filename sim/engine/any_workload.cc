@@ -172,7 +172,7 @@ void AnyWorkload::Returned(std::uint16_t client, OperationNumber number, bool gi
       if (progress.asked_again == 0 && (!scripted() || progress.first_attempt > ended->index))
         progress.first_attempt = ended->index;
       progress.asked_again = static_cast<std::int64_t>(ended->index - progress.first_attempt + 1);
-      if (scripted()) progress.script.push_back(std::size_t{progress.script.back()});
+      if (scripted()) progress.script.push_back(kRetry);
     } else if (insists && scripted() && progress.question == 0 &&
                ended->index == progress.invoked && ended->index >= progress.first_attempt) {
       // A recorded scenario lists each retry as an operation, which comes exactly when the client
@@ -221,9 +221,15 @@ void AnyWorkload::Finish(bool requests) {
     client.first_attempt = client.invoked + 1;
     if (insists_ && insists_on_last_ && client.has_given_up && client.returned == client.limit) {
       ++client.limit;
-      client.script.push_back(std::size_t{client.script.back()});
+      client.script.push_back(kRetry);
     }
   }
+}
+
+std::size_t AnyWorkload::ScriptAt(std::uint16_t client, std::uint64_t index) const {
+  const std::vector<std::size_t>& script = clients_[client].script;
+  while (script[index - 1] == kRetry) --index;
+  return script[index - 1];
 }
 
 int AnyWorkload::CountCommonWords(const std::string& one, const std::string& other) {

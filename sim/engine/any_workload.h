@@ -157,16 +157,14 @@ class AnyWorkload {
     clients_[client].script.push_back(stored);
   }
   bool IsFromScript(std::uint16_t client, std::uint64_t index) const {
-    return index <= clients_[client].script.size();
+    return index <= enqueued(client) && clients_[client].script[index - 1] != kRetry;
   }
-  bool may_draw() const { return !scripted() || options_.goes_on; }
   // Values follow from the index of an operation. Those of a script, which may be from another run,
   // must not come again.
   std::uint64_t IndexToDraw(std::uint64_t index) const { return goes_on_ ? index + 10'000 : index; }
-  // That number of the client's index-th operation. REQUIRES: IsFromScript().
-  std::size_t ScriptAt(std::uint16_t client, std::uint64_t index) const {
-    return clients_[client].script[index - 1];
-  }
+  // That number of the client's index-th operation, or of the one that it retries.
+  // REQUIRES: index <= enqueued().
+  std::size_t ScriptAt(std::uint16_t client, std::uint64_t index) const;
   // The index of the operation that the index-th one stands in for, because it was given up after
   // healing. Otherwise `index`.
   std::uint64_t FirstAttempt(std::uint16_t client, std::uint64_t index) const {
@@ -185,6 +183,9 @@ class AnyWorkload {
                            absl::FunctionRef<std::string(std::uint64_t index)> show) const;
 
  private:
+  // In a script: a new operation that is like the one before it.
+  static constexpr std::size_t kRetry = std::numeric_limits<std::size_t>::max();
+
   struct Outstanding {
     OperationNumber number;
     bool answered = false;    // the answer waits for the client's disk

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "stampede/core/effects.h"
+#include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/show.h"
@@ -43,9 +44,8 @@ class Workload : public AnyWorkload {
     if constexpr (kAims) aim_.Start(cluster_, SubKey(salt(), "aim"), options.aims);
     aimed_.assign(cluster_.clients, {});
     if constexpr (kExamines) {
-      examines_ = options.exam.timeouts > 0;
-      aim_.Configure({options.workload.values, options.workload.spares_checkers, examines_,
-                      options.exam.operations,
+      aim_.Configure({options.workload.values, options.workload.spares_checkers,
+                      options.exam.timeouts > 0, options.exam.operations,
                       internal::RollCall::QuestionsFor(cluster_.replicas)});
     }
   }
@@ -78,6 +78,13 @@ class Workload : public AnyWorkload {
     if constexpr (kTellsReads) NoteReads(client, P::ReadsOnly(operation));
     return operation;
   }
+  // An operation to append to the client's script, in place of its last. REQUIRES: there is one.
+  OperationOf<P> NextRetry(std::uint16_t client) {
+    const std::uint64_t index = enqueued(client) + 1;
+    OperationOf<P> operation = DrawRetry(scripts_[ScriptAt(client, index - 1)], client, index);
+    if constexpr (kAims) aim_.Point(client, index, operation);
+    return operation;
+  }
   // See AnyNodes.
   Question NextQuestion([[maybe_unused]] bool has_copies) {
     if constexpr (kExamines) return aim_.Examine(has_copies, question_.emplace());
@@ -86,15 +93,15 @@ class Workload : public AnyWorkload {
   // Call it after each step of a client.
   void Learn([[maybe_unused]] std::uint16_t client, [[maybe_unused]] const Input<P>& input,
              [[maybe_unused]] const Effects<P>& effects) {
-    if constexpr (kAims) {
-      if (kRedraws || may_draw() || examines_) aim_.Learn(client, input, effects);
-    }
+    if constexpr (kAims) aim_.Learn(client, input, effects);
   }
 
   // The index-th operation of the client, from its script or drawn.
   OperationOf<P> OperationAt(std::uint16_t client, std::uint64_t index) const {
     if (kExamines && question_.has_value() && IsQuestion(client, index)) return *question_;
     if (IsFromScript(client, index)) return scripts_[ScriptAt(client, index)];
+    if (index <= enqueued(client))
+      return DrawRetry(scripts_[ScriptAt(client, index)], client, index);
     const std::uint64_t first = FirstAttempt(client, index);
     return first == index ? DrawOperation(client, index) : DrawLike(first, client, index);
   }
@@ -176,17 +183,32 @@ class Workload : public AnyWorkload {
     return DrawWith(salt(), client, index, kind);
   }
 
+  // The same for an operation of a script, whose values need not follow from its index. The new
+  // values come from an index that no run reaches. That index depends on `given_up`, because the
+  // script may be a shrunk recording of such retries.
+  [[gnu::cold]] OperationOf<P> DrawRetry(const OperationOf<P>& given_up, std::uint16_t client,
+                                         std::uint64_t index) const {
+    if (!(kDrawsOperations<P> || kHasOperationKinds<P>) || ReadsOnly(given_up)) return given_up;
+    index += 10'000 * (2 + Fingerprint(given_up) % 64);
+    OperationOf<P> operation = DrawNearest(Show(given_up), false, client, index, {}, &given_up);
+    if constexpr (kExamines && requires { operation.key.has_value(); }) {
+      if (operation.key.has_value() && given_up.key.has_value()) operation.key = given_up.key;
+    }
+    return operation;
+  }
+
   // Nobody knows which field of an operation is its key. The draw whose text is most like `like`
   // has the same one, so a shard that answers cannot stand in for one that is stuck. All draws have
-  // the kind of the client's operation `first`, if there is one.
+  // the kind of the client's operation `first`, or of `given_up`, if there is one.
   [[gnu::cold]] OperationOf<P> DrawNearest(const std::string& like, bool reads,
                                            std::uint16_t client, std::uint64_t index,
-                                           std::optional<std::uint64_t> first) const {
+                                           std::optional<std::uint64_t> first,
+                                           const OperationOf<P>* given_up = nullptr) const {
     constexpr std::uint64_t kDraws = 64;
     const auto draw = [&](std::uint64_t i) {
       // A workload may take a choice for the whole run from its key, such as the only writer. A
       // write under another key would break that, unless it repeats one of this client.
-      const bool keeps_key = i == 0 || (!reads && !first.has_value());
+      const bool keeps_key = i == 0 || (!reads && !first.has_value() && given_up == nullptr);
       return DrawWith(keeps_key ? salt() : Mix(salt(), i), client, index,
                       first.has_value() ? KindOf(client, *first) : CandidateKind(client, index, i));
     };
@@ -194,6 +216,9 @@ class Workload : public AnyWorkload {
     for (std::uint64_t i = 0; i < kDraws; ++i) {
       OperationOf<P> operation = draw(i);
       if (ReadsOnly(operation) != reads) continue;
+      if constexpr (internal::aim_rows::has::AreAlike<Aim, P>) {
+        if (given_up != nullptr && !aim_.AreAlike(operation, *given_up)) continue;
+      }
       if (like.empty()) return operation;
       const int common = CountCommonWords(Show(operation), like);
       if (common > best.first) best = {common, i};
@@ -208,7 +233,7 @@ class Workload : public AnyWorkload {
   Cluster<P> cluster_;
   std::vector<OperationOf<P>> scripts_;  // of all clients
   Aim aim_;
-  bool examines_ = false;
+
   std::optional<OperationOf<P>> question_;
   std::vector<std::pair<std::uint64_t, OperationOf<P>>> aimed_;  // by client: its latest, and index
 };
