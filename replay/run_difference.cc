@@ -22,7 +22,7 @@ std::optional<RunDifference> DifferenceOfStep(std::uint64_t step, const std::str
     difference.fields = FieldDifferences(of_step, other, kMostFields);
     // Libraries log addresses. No fingerprint covers the log, so the cause is in a later step.
     if (of_step.contains("log")) other["log"] = of_step["log"];
-    if (other == of_step) return std::nullopt;
+    if (FieldDifferences(of_step, other, 1).empty()) return std::nullopt;
   }
   return difference;
 }
