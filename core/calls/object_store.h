@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -96,7 +98,8 @@ struct ObjectStore {
     std::string prefix = {};
     std::string after = {};  // only greater keys are listed
     CallId call = {};
-    STAMPEDE_FIELDS(ListObjects, prefix, after, call)
+    std::string token = {};  // of the previous page. It takes the place of `after`
+    STAMPEDE_FIELDS(ListObjects, prefix, after, call, token)
   };
   using Request = std::variant<GetObject, PutObject, DeleteObject, ListObjects>;
 
@@ -107,14 +110,14 @@ struct ObjectStore {
     std::vector<std::string> keys = {};  // of a list
     bool truncated = false;              // more keys may follow: see NextPage()
     CallId call = {};
-    STAMPEDE_FIELDS(StoreReply, status, value, etag, keys, truncated, call)
+    std::string next_token = {};  // of a truncated list: opaque, and new on each page
+    STAMPEDE_FIELDS(StoreReply, status, value, etag, keys, truncated, call, next_token)
 
     bool ok() const { return status == StoreStatus::kOk; }
-    // The request for the rest of the list that this page answers; none after the last page. It
-    // stands for S3's continuation token, so it also works for an empty page.
+    // The request for the rest of the list that this page answers; none after the last page.
     std::optional<ListObjects> NextPage(const ListObjects& list) const {
       if (!truncated) return std::nullopt;
-      return ListObjects{list.prefix, keys.empty() ? list.after : keys.back()};
+      return ListObjects{list.prefix, keys.empty() ? list.after : keys.back(), {}, next_token};
     }
     CallError error() const {
       if (status == StoreStatus::kSlowDown) return CallError::kRejected;
@@ -170,8 +173,20 @@ struct ObjectStore {
       StoreReply reply = Execute(request);
       if (faults.errors_after)
         return fail(internal::FaultHit::kStoreErrorAfter, StoreStatus::kInternalError);
-      if constexpr (std::is_same_v<M, ListObjects>) CutPage(faults, request, reply);
+      if constexpr (std::is_same_v<M, ListObjects>) {
+        CutPage(faults, request, reply);
+        if (reply.truncated) reply.next_token = TokenAfter(request, reply);
+      }
       return reply;
+    }
+
+    // A token is the number of its page, a colon, and the last key so far.
+    static std::string PositionOf(const ListObjects& list) {
+      return list.token.empty() ? list.after : list.token.substr(list.token.find(':') + 1);
+    }
+    static std::string TokenAfter(const ListObjects& list, const StoreReply& page) {
+      return std::to_string(std::strtoull(list.token.c_str(), nullptr, 10) + 1) + ":" +
+             (page.keys.empty() ? PositionOf(list) : page.keys.back());
     }
 
     // A store that skips deleted keys may end a page before it knows whether another key follows.
@@ -181,7 +196,8 @@ struct ObjectStore {
         page = {.truncated = true};
       } else if (faults.short_pages && page.keys.size() > 1) {
         internal::ReportHitInStep(internal::FaultHit::kStoreShortPage);
-        page.keys.resize(1 + Fingerprint(list) % (page.keys.size() - 1));
+        page.keys.resize(1 + Fingerprint(std::tuple(list.prefix, PositionOf(list), list.call)) %
+                                 (page.keys.size() - 1));
         page.truncated = true;
       }
     }
@@ -213,9 +229,10 @@ struct ObjectStore {
     }
     StoreReply PageOf(const SharedMap<std::string, Value>& all, const ListObjects& list) const {
       StoreReply page;
-      for (auto next = all.lower_bound(std::max(list.prefix, list.after));
+      const std::string after = PositionOf(list);
+      for (auto next = all.lower_bound(std::max(list.prefix, after));
            next != all.end() && next->first.starts_with(list.prefix) && !page.truncated; ++next) {
-        if (!list.after.empty() && next->first == list.after) continue;
+        if (!after.empty() && next->first == after) continue;
         page.truncated = page.keys.size() >= std::max(page_size, 1u);
         if (!page.truncated) page.keys.push_back(next->first);
       }

@@ -156,6 +156,7 @@ TEST_F(ObjectStoreTest, NextPageGetsEveryKeyOnceFromShortAndEmptyPages) {
         Ask(*list, {.short_pages = true, .empty_pages = number % 2 == 1});
     keys.insert(keys.end(), page.keys.begin(), page.keys.end());
     if (page.truncated) sizes.insert(page.keys.size());
+    EXPECT_NE(page.NextPage(*list), list) << "a client may check that its listing advances";
     list = page.NextPage(*list);
   }
   EXPECT_EQ(keys, all);
