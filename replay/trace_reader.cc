@@ -5,6 +5,7 @@
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/plain_text.h"
 #include "stampede/core/text/suggest.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/internal/expander.h"
 #include "stampede/replay/trace.h"
 #include "stampede/replay/trace_check.h"
@@ -173,7 +174,7 @@ class CommandReader {
   Duration Down() {
     Duration span;
     Keep(FromJson(json_.value("down", Json()), span, "/down"));
-    if (span < Duration() || span > Seconds(3600)) Error("/down: must be between 0 and 1h");
+    if (span < Duration() || span > kMaxDuration) Error("/down: must be between 0 and 1,000 years");
     return span;
   }
 
@@ -315,9 +316,9 @@ class TraceReader {
     fields.erase("message");
     MessageFault fault;
     Keep(FromJson(fields, fault));
-    if (fault.delay < Duration() || fault.copy_delay < Duration() || fault.delay > Seconds(3600) ||
-        fault.copy_delay > Seconds(3600)) {
-      Error("a delay must be between 0 and 1h");
+    if (fault.delay < Duration() || fault.copy_delay < Duration() || fault.delay > kMaxDuration ||
+        fault.copy_delay > kMaxDuration) {
+      Error("a delay must be between 0 and 1,000 years");
     }
     trace_.decisions.message_faults[name.Packed()] = fault;
   }

@@ -31,7 +31,8 @@ namespace {
 using namespace scenario;  // NOLINT(google-build-using-namespace): the vocabulary of the format
 
 // Limits untrusted files. No person could read this many steps.
-constexpr std::size_t kMostSteps = 100'000;
+// Steps that are written out have no limit, because a recording may have any number.
+constexpr std::size_t kMaxAddedSteps = 100'000;
 // The invariant that is violated if clients are not answered in time.
 constexpr const char* kProgress = "progress";
 
@@ -233,19 +234,21 @@ class StepListReader {
     if (list == nullptr || !list->is_array())
       return absl::InvalidArgumentError(JsonPlace(owner) +
                                         "\"steps\" is missing: a list of what happens");
-    if (list->size() > kMostSteps) return TooManySteps();
+
     for (std::size_t i = 0; i < list->size(); ++i) {
       const Json& json = (*list)[i];
       const std::string where = owner + "/steps/" + std::to_string(i);
       auto status = json.contains("repeat") ? ReadRepeat(json, where) : ReadOne(json, where);
       if (!status.ok()) return status;
     }
-    return scenario_.steps.size() > kMostSteps ? TooManySteps() : absl::OkStatus();
+    return absl::OkStatus();
   }
 
  private:
-  static absl::Status TooManySteps() {
-    return absl::InvalidArgumentError("/steps: a scenario can have at most 100000 steps");
+  absl::Status CountAddedSteps(std::size_t count, const std::string& where) {
+    if ((added_steps_ += count) <= kMaxAddedSteps) return absl::OkStatus();
+    return absl::InvalidArgumentError(
+        where + R"(: "repeat" and lists of nodes can add at most 100000 steps to a scenario)");
   }
 
   absl::Status ReadOne(Json json, const std::string& where) {
@@ -279,6 +282,7 @@ class StepListReader {
     if (nodes.empty()) return JsonMisfit(where + "/" + key, "at least one node", nodes);
     if (json.contains("in") && nodes.size() > 1)
       return JsonMisfit(where + "/" + key, R"(the one node that takes the input in "in")", nodes);
+    if (auto status = CountAddedSteps(nodes.size() - 1, where); !status.ok()) return status;
     for (std::uint32_t i = 0; i < nodes.size(); ++i) {
       json[key] = nodes[i];
       if (auto status = AddStep(json, where); !status.ok()) return status;
@@ -307,7 +311,7 @@ class StepListReader {
     json.erase("repeat");
     const std::size_t first = scenario_.steps.size();
     auto status = json.contains("steps") ? ReadBlock(json, where) : ReadOne(json, where);
-    return status.ok() ? Unroll(first, times) : status;
+    return status.ok() ? Unroll(first, times, where) : status;
   }
 
   absl::Status ReadBlock(const Json& json, const std::string& where) {
@@ -326,11 +330,11 @@ class StepListReader {
   }
 
   // Repeats the steps from `first` on.
-  absl::Status Unroll(std::size_t first, std::uint32_t times) {
+  absl::Status Unroll(std::size_t first, std::uint32_t times, const std::string& where) {
     std::vector<Step>& steps = scenario_.steps;
     const std::size_t length = steps.size() - first;
     const std::size_t end = first + length * times;
-    if (end > kMostSteps) return TooManySteps();
+    if (auto status = CountAddedSteps(end - steps.size(), where); !status.ok()) return status;
     std::map<std::pair<std::string, std::vector<std::uint32_t>>, std::uint32_t> repetitions;
     for (std::size_t i = first; i < end; ++i) {
       if (i == steps.size()) steps.push_back(steps[i - length]);
@@ -348,6 +352,7 @@ class StepListReader {
   const Vocabulary& vocabulary_;
   Scenario& scenario_;
   const ClusterLayout layout_;
+  std::size_t added_steps_ = 0;
 };
 
 // The index in the file's list of the step, or of the outermost `repeat` around it.

@@ -183,7 +183,8 @@ TEST(ScenarioReader, SaysWhatIsWrongAndWhere) {
       {R"({"protocol": "vsr", "cluster": {"replicas": "many"}, "steps": [], "expect": "pass"})",
        "\"cluster.replicas\": expected a whole number between 0 and 65535, found \"many\""},
       {R"({"protocol": "vsr", "network": {"latency": "fast"}, "steps": [], "expect": "pass"})",
-       "\"network.latency\": expected a span of up to an hour such as \"1.5ms\", found \"fast\""},
+       "\"network.latency\": expected a span of up to 1,000 years such as \"1.5ms\", found "
+       "\"fast\""},
       {R"({"protocol": "vsr", "timers": "off", "steps": [], "expect": "pass"})",
        "\"timers\": expected automatic or manual, not \"off\""},
       {R"({"protocol": "vsr", "random": {"seed": -1}, "steps": [], "expect": "pass"})",

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/text/node_language.h"
 #include "stampede/core/text/suggest.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 
@@ -25,28 +26,28 @@ absl::Status ValidateSettings(const RunSettings& settings, std::uint16_t replica
     return error("`scripted` has a number for each of ", clients, " clients");
   }
   const auto in_order = [](Duration low, Duration high) {
-    return Duration() <= low && low <= high && high <= Seconds(3600);
+    return Duration() <= low && low <= high && high <= kMaxInterval;
   };
   if (!in_order(settings.network.latency_min, settings.network.latency_max)) {
-    return error("latencies must satisfy 0 <= latency_min <= latency_max <= 1h");
+    return error("latencies must satisfy 0 <= latency_min <= latency_max <= 365d");
   }
   if (!in_order(workload.think_min, workload.think_max)) {
-    return error("think times must satisfy 0 <= think_min <= think_max <= 1h");
+    return error("think times must satisfy 0 <= think_min <= think_max <= 365d");
   }
-  if (!in_order(workload.interval, Seconds(3600))) return error("an interval is between 0 and 1h");
+  if (!in_order(workload.interval, kMaxInterval)) return error("an interval is between 0 and 365d");
   if (const LoadTimes load = workload.load.value_or(LoadTimes());
       !in_order(load.begins, load.ends) || !in_order(load.ends, load.heals))
-    return error("a load must satisfy 0 <= begins <= ends <= heals <= 1h");
-  if (settings.window < Microseconds(100) || settings.window > Seconds(3600)) {
-    return error("a window lasts between 100us and 1h");
+    return error("a load must satisfy 0 <= begins <= ends <= heals <= 365d");
+  if (settings.window < Microseconds(100) || settings.window > kMaxInterval) {
+    return error("a window lasts between 100us and 365d");
   }
-  if (!in_order(settings.disk_latency, Seconds(3600)) ||
-      !in_order(settings.clock_offset_max, Seconds(3600)) ||
-      !in_order(settings.liveness_bound, Seconds(3600))) {
-    return error("disk_latency, clock_offset_max and liveness_bound are between 0 and 1h");
-  }
-  if (!in_order(settings.idle_faults, Seconds(3600)))
-    return error("idle_faults is between 0 and 1h");
+  if (!in_order(settings.disk_latency, kMaxInterval) ||
+      !in_order(settings.idle_faults, kMaxInterval))
+    return error("disk_latency and idle_faults are between 0 and 365d");
+  if (!in_order(settings.clock_offset_max, Seconds(3600)))
+    return error("clock_offset_max is between 0 and 1h");
+  if (settings.liveness_bound < Duration() || settings.liveness_bound > kMostLivenessBound)
+    return error("liveness_bound is between 0 and 10 years");
   if (settings.exam.timeouts > ExamOptions::kMostTimeouts)
     return error("the post-recovery check idles for at most ", ExamOptions::kMostTimeouts,
                  " timeouts");

@@ -133,7 +133,7 @@ Flag NumberFlag(std::string_view name, std::string_view value, std::string_view 
 Flag DurationFlag(std::string_view name, std::string_view help, Duration& span) {
   return {name, "TIME", help, [&span](std::string_view text) {
             const auto parsed = ParseDuration(text);
-            if (!parsed) return IsNot(text, "a duration such as 50ms or 2s, of an hour at most");
+            if (!parsed) return IsNot(text, "a duration such as 50ms, 2s or 3h");
             span = *parsed;
             return absl::OkStatus();
           }};

@@ -77,7 +77,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadCase{"hunt --jobs 0", "--jobs"}, BadCase{"hunt --format yaml", "--format"},
         BadCase{"hunt --set heartbeat", "--set: 'heartbeat' is not of the form NAME=VALUE"},
         BadCase{"hunt --set hartbeat=5", "did you mean 'heartbeat'?"},
-        BadCase{"hunt --set heartbeat=0 --runs 1", "a timer runs for 1us to 1h"},
+        BadCase{"hunt --set heartbeat=0 --runs 1", "a timer runs for 1us to 365d"},
         BadCase{"hunt --set heartbeat=60000", "/heartbeat: '60000' has no unit: a duration such"},
         BadCase{"hunt --outstanding 2", "has one operation outstanding, not 2; the protocol decl"},
         BadCase{"hunt --outstanding 100", "a client of this protocol has one operation"},

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 
@@ -13,8 +14,8 @@ absl::Status Abd::Validate(const Cluster<Abd>& cluster) {
         absl::StrCat("a register has 3 replicas or more, not ", cluster.replicas));
   }
   const Config& config = cluster.config;
-  if (config.client_retry < Microseconds(1) || config.client_retry > Seconds(3600)) {
-    return absl::InvalidArgumentError("a timer runs for 1us to 1h");
+  if (config.client_retry < Microseconds(1) || config.client_retry > kMaxInterval) {
+    return absl::InvalidArgumentError("a timer runs for 1us to 365d");
   }
   return absl::OkStatus();
 }

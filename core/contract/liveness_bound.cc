@@ -24,14 +24,15 @@ absl::Status IsNotTooFrequent(std::string_view what, Duration period) {
 absl::StatusOr<Duration> UsualLivenessBound(Duration timeout, Duration latency) {
   const std::string what = internal::Hint("the protocol's Timeout", "{timeout}");
   if (auto status = OutlastsLatency(what, timeout, latency); !status.ok()) return status;
-  return timeout * 128;
+  return std::min(timeout, kMostLivenessBound) * 128;
 }
 
 absl::StatusOr<Duration> internal::LimitedBound(const absl::StatusOr<Duration>& bound) {
   if (!bound.ok()) return bound;
   if (*bound <= kMostLivenessBound) return std::max(*bound, kLeastLivenessBound);
   return absl::OutOfRangeError(
-      "with these timers the protocol may take more than an hour to recover");
+      "with these timers the protocol may take more than 10 years to recover, which is the most "
+      "that a run waits: declare a timeout of at most 28 days");
 }
 
 }  // namespace stampede

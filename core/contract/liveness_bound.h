@@ -11,7 +11,7 @@
 namespace stampede {
 
 inline constexpr Duration kLeastLivenessBound = Seconds(30);
-inline constexpr Duration kMostLivenessBound = Seconds(3600);
+inline constexpr Duration kMostLivenessBound = Seconds(3'650 * 86'400);
 
 // Returns an error that names `what` unless `timeout` leaves room for two round trips.
 absl::Status OutlastsLatency(std::string_view what, Duration timeout, Duration latency);
@@ -23,7 +23,7 @@ absl::Status IsNotTooFrequent(std::string_view what, Duration period);
 absl::StatusOr<Duration> UsualLivenessBound(Duration timeout, Duration latency);
 
 namespace internal {
-// At least kLeastLivenessBound; an error beyond kMostLivenessBound.
+// At least kLeastLivenessBound; OutOfRange beyond kMostLivenessBound.
 absl::StatusOr<Duration> LimitedBound(const absl::StatusOr<Duration>& bound);
 }  // namespace internal
 

@@ -7,6 +7,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/store.h"
 #include "stampede/core/raft/replica_step.h"
+#include "stampede/core/text/time_text.h"
 
 namespace stampede {
 
@@ -24,8 +25,8 @@ absl::Status Raft::Validate(const Cluster<Raft>& cluster) {
         absl::StrCat("of ", cluster.replicas, " replicas ", config.members, " cannot be members"));
   }
   for (const Duration span : {config.heartbeat, config.election_timeout, config.client_retry}) {
-    if (span < Microseconds(1) || span > Seconds(3600)) {
-      return absl::InvalidArgumentError("a timer runs for 1us to 1h");
+    if (span < Microseconds(1) || span > kMaxInterval) {
+      return absl::InvalidArgumentError("a timer runs for 1us to 365d");
     }
   }
   // A follower whose clock is fast must hear a leader whose clock is slow.

@@ -10,9 +10,10 @@ namespace {
 struct Unit {
   std::string_view name;
   std::int64_t microseconds;
-  int decimals;  // decimal places needed to show one microsecond
+  int decimals;  // the most decimal places, each of which is a whole number of microseconds
 };
-constexpr Unit kUnits[] = {{"us", 1, 0}, {"ms", 1'000, 3}, {"s", 1'000'000, 6}};
+constexpr Unit kUnits[] = {{"us", 1, 0},         {"ms", 1'000, 3},        {"s", 1'000'000, 6},
+                           {"m", 60'000'000, 6}, {"h", 3'600'000'000, 6}, {"d", 86'400'000'000, 6}};
 
 }  // namespace
 
@@ -30,7 +31,7 @@ std::string ShowDuration(Duration span) {
 }
 
 std::optional<Duration> ParseDuration(std::string_view text) {
-  constexpr std::int64_t kMost = 3'600'000'000;
+  constexpr std::int64_t kMost = kMaxDuration.microseconds();
   std::int64_t whole = 0;
   auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), whole);
   if (error != std::errc() || whole < 0 || text.starts_with('-')) return std::nullopt;

@@ -8,6 +8,7 @@
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/kv/accumulator.h"
 #include "stampede/core/kv/store.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/core/vsr/replica_step.h"
 
 namespace stampede {
@@ -32,8 +33,8 @@ absl::Status Vsr::Validate(const Cluster<Vsr>& cluster) {
   }
   for (const Duration span :
        {config.heartbeat, config.view_timeout, config.resend, config.client_retry}) {
-    if (span < Microseconds(1) || span > Seconds(3600)) {
-      return absl::InvalidArgumentError("a timer runs for 1us to 1h");
+    if (span < Microseconds(1) || span > kMaxInterval) {
+      return absl::InvalidArgumentError("a timer runs for 1us to 365d");
     }
   }
   if (config.backoff_doublings > 16) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "stampede/core/contract/liveness_bound.h"
 #include "stampede/core/text/time_text.h"
 
 namespace stampede::internal {
@@ -122,7 +123,7 @@ bool LeaderWatch::IsWaiting(Time calm, Time now) const {
   }
   const Wait wait = WaitAfter(calm);
   // Faults that last may keep a run from ever being calm.
-  return wait.timeouts > 0 && wait.since - now < Seconds(3600) &&
+  return wait.timeouts > 0 && wait.since - now < kMostLivenessBound &&
          now - wait.since <= timeout_ * wait.timeouts;
 }
 

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/process/runner.h"
 #include "stampede/replay/regression/search.h"
@@ -112,7 +113,7 @@ class FaultAimer {
     if (round == 0) return plan;
     plan.entropy_salt = number;
     if (Duration* length = scenario::edits::LengthOf(fault.action); length && round % 2 == 1)
-      *length = std::min(*length * 2, scenario::edits::kMaxSpan);
+      *length = std::min(*length * 2, kMaxDuration);
     if (auto* crash = std::get_if<scenario::Crash>(&fault.action); crash && crash->input)
       crash->effects = static_cast<std::uint32_t>((round - 1) % 4);
     // The race may have moved to another function.

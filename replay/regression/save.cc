@@ -7,6 +7,7 @@
 #include "stampede/core/process/run_position.h"
 #include "stampede/core/text/json.h"
 #include "stampede/core/text/node_language.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/promise_watch.h"
 #include "stampede/replay/internal/scenario_run.h"
@@ -169,9 +170,9 @@ scenario::Scenario WithMargins(scenario::Scenario scenario, Duration max_jump,
   // From the end, so that the last wait has room for the longer faults.
   for (auto step = scenario.steps.rbegin(); step != scenario.steps.rend(); ++step) {
     using namespace scenario::edits;  // NOLINT(google-build-using-namespace)
-    if (auto* wait = std::get_if<scenario::Run>(&step->action)) lengthen(&wait->span, kMaxSpan);
-    lengthen(LengthOf(step->action), kMaxSpan);
-    lengthen(AmountOf(step->action), MovesClock(step->action) ? max_jump : kMaxSpan);
+    if (auto* wait = std::get_if<scenario::Run>(&step->action)) lengthen(&wait->span, kMaxDuration);
+    lengthen(LengthOf(step->action), kMaxDuration);
+    lengthen(AmountOf(step->action), MovesClock(step->action) ? max_jump : kMaxDuration);
   }
   return scenario;
 }

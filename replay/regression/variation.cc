@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/core/text/time_text.h"
 #include "stampede/replay/internal/scenario_run.h"
 #include "stampede/replay/regression/search.h"
 #include "stampede/replay/shrink/reduce/scenario_edits.h"
@@ -36,7 +37,7 @@ class Variator {
       const bool stays = gap < hop_ * 10 && (gap < Duration() || Has("short gaps stay", 70));
       new_time_ = new_time_ + (stays ? gap : Scaled(gap, "gap"));
       const Duration own = hop_ * (Here("alone") ? Between(SubKey(step_key_, "own"), -2, 6) : 0);
-      at->at = std::clamp(new_time_ + shift_ + own, Time(), Time() + kMaxSpan);
+      at->at = std::clamp(new_time_ + shift_ + own, Time(), Time() + kMaxDuration);
     }
     if (auto* after = std::get_if<scenario::AfterInput>(&step.trigger)) {
       Renumber(after->input);
@@ -44,12 +45,12 @@ class Variator {
     }
     if (Duration* length = LengthOf(step.action)) *length = Scaled(*length, "length");
     if (Duration* amount = AmountOf(step.action)) {
-      const Duration limit = MovesClock(step.action) ? std::max(*amount, max_jump_) : kMaxSpan;
+      const Duration limit = MovesClock(step.action) ? std::max(*amount, max_jump_) : kMaxDuration;
       *amount = std::min(Scaled(*amount, "amount"), limit);
     }
     if (auto* wait = std::get_if<scenario::Run>(&step.action)) {
-      wait->span = std::min(kMaxSpan, std::max(Scaled(wait->span, "wait") + shift_,
-                                               wait->span + (new_time_ - old_time_)));
+      wait->span = std::min(kMaxDuration, std::max(Scaled(wait->span, "wait") + shift_,
+                                                   wait->span + (new_time_ - old_time_)));
     }
     if (auto* crash = std::get_if<scenario::Crash>(&step.action); crash && crash->input) {
       Renumber(*crash->input);
@@ -93,8 +94,9 @@ class Variator {
   }
   Duration Scaled(Duration span, std::string_view what) const {
     const std::int64_t percent = Here(what) ? Factor(Draw(SubKey(step_key_, what), 1)) : stretch_;
-    return std::min(Duration((span.microseconds() * percent + 99) / 100),
-                    scenario::edits::kMaxSpan);
+    if (percent > 0 && span.microseconds() / 100 > kMaxDuration.microseconds() / percent)
+      return kMaxDuration;
+    return std::min(Duration((span.microseconds() * percent + 99) / 100), kMaxDuration);
   }
 
   // Depends only on the name, so that a hold and its release stay a pair.

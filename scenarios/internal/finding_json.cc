@@ -42,7 +42,7 @@ void WriteLimits(const std::optional<StoredLimits>& limits, Json& file) {
   if (!limits.has_value()) return;
   Json& json = file["limits"] = Json::object();
   if (limits->step_timeout.has_value())
-    json["step_timeout"] = ShowDuration(std::min(*limits->step_timeout, Seconds(3600)));
+    json["step_timeout"] = ShowDuration(std::min(*limits->step_timeout, kMaxDuration));
   if (limits->memory.has_value()) json["memory"] = ShowByteLimit(*limits->memory);
 }
 

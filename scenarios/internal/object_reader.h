@@ -48,7 +48,7 @@ class ObjectReader {
     if (json == nullptr) return false;
     const auto parsed = json->is_string() ? ParseDuration(json->get<std::string>()) : std::nullopt;
     if (!parsed.has_value()) {
-      ReportError(JsonMisfit(At(key), "a span of up to an hour such as \"1.5ms\"", *json));
+      ReportError(JsonMisfit(At(key), "a span of up to 1,000 years such as \"1.5ms\"", *json));
       return true;
     }
     span = *parsed;

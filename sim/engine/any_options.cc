@@ -48,6 +48,11 @@ absl::Status Validate(const AnyOptions& options) {
   const Versions& versions = options.facts().vocabulary.versions;
   if (status.ok() && settings.version != 0) status = ValidateVersion(settings.version, versions);
   if (status.ok()) status = options.ValidateCluster();
+  // Any other error says that the protocol promises no recovery, which is its right.
+  if (status.ok()) {
+    const absl::Status bound = options.LivenessBound(Duration()).status();
+    if (absl::IsOutOfRange(bound)) return absl::InvalidArgumentError(bound.message());
+  }
   return status.ok() ? ValidateByzantine(options) : status;
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "stampede/core/contract/progress.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/adversaries/paced_adversary.h"
 #include "stampede/sim/adversaries/turns/load_adversary.h"
 #include "stampede/sim/traits_of_runs.h"
@@ -191,7 +192,7 @@ void TakeLoad(const Load& load, const AnyHuntSettings& settings, AnyOptions& opt
   RunSettings& run = options.settings();
   run.workload.load = load.times;
   if (run.workload.interval == Duration())
-    run.workload.interval = std::min(load.interval * options.shape().clients, Seconds(3'600));
+    run.workload.interval = std::min(load.interval * options.shape().clients, kMaxInterval);
   if (!settings.profile.latency.has_value())
     run.network.latency_min = run.network.latency_max = Load::kLeastLatency;
   run.network.ordered = settings.profile.ordered;
@@ -405,8 +406,7 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
   if (run.calm_events == 0 && facts.has_clients && !RunsAreSlow(facts.vocabulary) &&
       run.byzantine.replicas.empty() && run.byzantine.twins.empty() &&
       Chance(Draw(key, 24), kMillion / 3))
-    run.idle_faults =
-        std::min(options.Timeout() * LogBetween(Draw(key, 25), 1, 15), Seconds(3'600));
+    run.idle_faults = std::min(options.Timeout() * LogBetween(Draw(key, 25), 1, 15), kMaxInterval);
   if (load != nullptr) TakeLoad(*load, settings, options);
 }
 

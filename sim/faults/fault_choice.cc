@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/keyed_random.h"
 #include "stampede/core/text/suggest.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/faults/fault_table.h"
 
 namespace stampede {
@@ -84,9 +85,10 @@ void FaultChoice::SetRate(const FaultRate& rate) {
 absl::Status Validate(const FaultChoice& choice) {
   const ClockBounds& clocks = choice.clocks;
   if (clocks.drift_per_million > kMillion || clocks.offset < Duration() ||
-      clocks.offset > Seconds(3600) || clocks.jump < Duration() || clocks.jump > Seconds(3600)) {
+      clocks.offset > Seconds(3600) || clocks.jump < Duration() || clocks.jump > kMaxInterval) {
     return absl::InvalidArgumentError(
-        "clock drift must be at most 100%, and clock jumps and offsets between 0 and 1h");
+        "clock drift must be at most 100%, clock jumps between 0 and 365d, and offsets between 0 "
+        "and 1h");
   }
   std::uint64_t of_messages = 0;
   std::uint64_t of_cuts = 0;

@@ -18,6 +18,7 @@
 
 #include "stampede/core/fields.h"
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/core/values/node_id.h"
 #include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_state.h"
@@ -56,7 +57,7 @@ std::vector<T> OfNodes(const FaultState& state, F&& describe) {
 }
 
 constexpr bool IsDelay(Duration span) {
-  return Duration() <= span && span <= Seconds(3600);
+  return Duration() <= span && span <= kMaxDuration;
 }
 
 struct Cut {  // messages on the links are lost

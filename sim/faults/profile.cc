@@ -13,7 +13,7 @@ absl::StatusOr<LatencyRange> ParseLatency(std::string_view text) {
   if (!min.has_value() || !max.has_value() || *max < *min) {
     return absl::InvalidArgumentError(
         "'" + std::string(text.substr(0, 64)) +
-        "' is not a range of latencies such as 1ms..50ms, 300us..1.5ms or 5ms, up to 3600s");
+        "' is not a range of latencies such as 1ms..50ms, 300us..1.5ms or 5ms, up to 365d");
   }
   return LatencyRange{*min, *max};
 }

@@ -281,7 +281,7 @@ Profile ChoiceOptions::ParseProfile(OptionErrors& errors) const {
     if (text->empty()) continue;
     const auto parsed = ParseDuration(*text);
     errors.RefuseIf(!parsed.has_value(), std::string(option) + ": '" + *text +
-                                             "' is not a duration such as 50ms, up to 3600s");
+                                             "' is not a duration such as 50ms, 2s or 3h");
     *span = parsed.value_or(*span);
   }
   profile.ordered |= ordered_;

@@ -8,9 +8,6 @@
 
 namespace stampede::scenario::edits {
 
-// The longest duration that a file can hold.
-inline constexpr Duration kMaxSpan = Seconds(3600);
-
 // Whether the action injects a fault, which includes an upgrade and an operator's action.
 bool IsFault(const Action& action, const Vocabulary& vocabulary);
 // Whether the action makes a clock jump, forward or back.

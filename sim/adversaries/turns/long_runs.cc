@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "stampede/core/text/time_text.h"
 #include "stampede/sim/adversaries/named_draws.h"
 #include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/faults/spare.h"
@@ -55,7 +56,7 @@ void OutageAdversary::Begin(CheckedRun& run) {
   const internal::NamedDraws draw(key_);
   const Duration span =
       std::min(world.nodes().Timeout() * draw.Logarithmic("span", kShortestOutage, kLongestOutage),
-               Seconds(3'000));  // a scenario has no longer spans than an hour
+               kMaxInterval);
   ends_ = world.now() + span;
   first_step_ = world.steps();
   is_quiet_ = Allows(FaultKind::kPause) && shape().clients > 0 && draw.Flip("quiet", kMillion / 3);
