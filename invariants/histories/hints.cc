@@ -1,6 +1,8 @@
 #include "stampede/histories/hints.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "stampede/histories/origins.h"
@@ -16,16 +18,36 @@ void AddHints(std::string_view text, const ReadOptions& options, const RecordedH
   // Enough for an ordinary history. A hint is not worth a long search.
   settings.limits.configurations = std::min<std::uint64_t>(
       settings.limits.configurations, 100'000 + 20 * recorded.history.events.size());
-  const auto passes = [&](std::string_view part, const ReadOptions& reading) {
+  const auto check = [](std::string_view part, const ReadOptions& reading,
+                        const CheckSettings& how) -> std::optional<CheckReport> {
     const auto other = ReadHistory(part, reading);
-    return other.ok() && CanCheck(settings.level, *other).ok() &&
-           CheckRecorded("", "", *other, settings).finding.verdict == Verdict::kOk;
+    if (!other.ok() || !CanCheck(how.level, *other).ok()) return std::nullopt;
+    return CheckRecorded("", part, *other, how);
+  };
+  const auto passes = [&](std::string_view part, const ReadOptions& reading) {
+    const auto other = check(part, reading, settings);
+    return other.has_value() && other->finding.verdict == Verdict::kOk;
   };
   const auto hint = [&](const auto& change, const std::string& sentence) {
-    ReadOptions other = options;
-    change(other);
-    if (passes(text, other))
+    ReadOptions reading = options;
+    change(reading);
+    auto other = check(text, reading, settings);
+    if (!other.has_value()) return;
+    if (other->finding.verdict == Verdict::kOk)
       report.warnings.push_back("the violation rests on a default: " + sentence);
+    // The blamed answer may be innocent, and hide a real violation. Only a full check has lines.
+    if (other->finding.verdict != Verdict::kViolation ||
+        (other->finding.violation.has_value() &&
+         other->finding.violation == report.finding.violation))
+      return;
+    CheckSettings with_lines = settings;
+    with_lines.verdict_only = false;
+    other = check(text, reading, with_lines);
+    if (const std::uint32_t line = other->answered.number;
+        line != 0 && line != report.answered.number) {
+      report.warnings.push_back("the blamed line rests on a default: " + sentence +
+                                ". The violation is then in line " + std::to_string(line));
+    }
   };
   const RecordedHistory::Guesses& guesses = recorded.guesses;
   if (!guesses.has_keys && !guesses.columns.empty()) {
