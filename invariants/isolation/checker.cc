@@ -1,12 +1,14 @@
 #include "stampede/isolation/checker.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "stampede/isolation/internal/polygraph.h"
+#include "stampede/isolation/internal/repeated_values.h"
 
 namespace stampede::isolation {
 namespace {
@@ -234,8 +236,8 @@ void FindCycles(const History& history, const Graph& graph, Report& report) {
   }
 }
 
-bool IsMet(const Report& report, Demand level) {
-  return std::ranges::any_of(report.met, [&](Demand met) { return Forbids(met, level); });
+bool IsMet(const std::vector<Demand>& met, Demand level) {
+  return std::ranges::any_of(met, [&](Demand one) { return Forbids(one, level); });
 }
 
 // An order settles all weaker levels, and a violation all stronger ones. So it tries the strongest
@@ -256,7 +258,7 @@ void DecideLevels(const History& history, const Dependencies& known, Demand aske
   for (bool takes_weakest = false; !levels.empty();) {
     const Demand level = takes_weakest ? levels.front() : levels.back();
     std::erase(levels, level);
-    if (IsBroken(report, level) || IsMet(report, level)) continue;
+    if (IsBroken(report, level) || IsMet(report.met, level)) continue;
     // The known edges have no cycle. Appends that nobody has read can follow any serial order.
     const bool is_settled = level.strength <= Strength::kReads ||
                             (level.strength >= Strength::kSnapshot && !known.has_open_orders) ||
@@ -281,6 +283,20 @@ void DecideLevels(const History& history, const Dependencies& known, Demand aske
   }
 }
 
+// `doubts` gets those that `assumed` leaves open.
+Report CheckAssuming(const History& history, const AssumedWrites& assumed, Level asked, bool alone,
+                     const std::function<bool()>& must_stop, std::map<Doubt, Index>& doubts) {
+  Report report;
+  Dependencies known = InferDependencies(history, assumed, report);
+  report.has_real_time = history.has_real_time;
+  if (!history.has_real_time)
+    report.limits.emplace_back("The history has no invocations, so real time is not checked.");
+  FindCycles(history, known.graph.OfCycles(), report);
+  DecideLevels(history, known, DemandOf(asked), alone, must_stop, report);
+  doubts = std::move(known.doubts);
+  return report;
+}
+
 }  // namespace
 
 const Anomaly* Report::Against(Level level) const {
@@ -298,11 +314,13 @@ const Anomaly* Report::Against(Level level) const {
 Verdict Report::VerdictFor(Level level) const {
   if (Against(level) != nullptr) return Verdict::kViolation;
   const bool lacks_times = !has_real_time && DemandOf(level).order == Order::kRealTime;
-  return skips_keys || lacks_times ? Verdict::kUnknown : Verdict::kOk;
+  const bool skips_reads = doubtful_reads > 0 && !IsMet(met_by_all, DemandOf(level));
+  return skips_reads || lacks_times ? Verdict::kUnknown : Verdict::kOk;
 }
 
 bool Report::HasOrderFor(Level level) const {
-  return VerdictFor(level) == Verdict::kOk && IsMet(*this, DemandOf(level));
+  return VerdictFor(level) == Verdict::kOk &&
+         (IsMet(met, DemandOf(level)) || IsMet(met_by_all, DemandOf(level)));
 }
 
 Report Check(const History& history, Level asked, bool alone) {
@@ -311,13 +329,16 @@ Report Check(const History& history, Level asked, bool alone) {
 
 Report Check(const History& history, Level asked, bool alone,
              const std::function<bool()>& must_stop) {
-  Report report;
-  const Dependencies known = InferDependencies(history, report);
-  report.has_real_time = history.has_real_time;
-  if (!history.has_real_time)
-    report.limits.emplace_back("The history has no invocations, so real time is not checked.");
-  FindCycles(history, known.graph.OfCycles(), report);
-  DecideLevels(history, known, DemandOf(asked), alone, must_stop, report);
+  std::map<Doubt, Index> doubts;
+  Report report = CheckAssuming(history, {}, asked, alone, must_stop, doubts);
+  if (doubts.empty()) return report;
+  TryEachWriter(
+      history, doubts, asked, alone, must_stop,
+      [&](const AssumedWrites& assumed, Level level) {
+        std::map<Doubt, Index> others;
+        return CheckAssuming(history, assumed, level, /*alone=*/true, must_stop, others);
+      },
+      report);
   return report;
 }
 

@@ -47,9 +47,9 @@ struct Report {
   std::vector<Anomaly> anomalies;  // at most one of each name
   std::vector<std::string> limits;
   bool has_observed = false;       // some committed transaction has read a value
-  bool skips_keys = false;         // there are doubtful reads
   std::size_t doubtful_reads = 0;  // of a value that their key got twice
   std::vector<Demand> met;         // by the other reads
+  std::vector<Demand> met_by_all;  // also by the doubtful reads, with some choice of their writers
   std::uint64_t open_pairs = 0;    // of writes, if the search gave up at the level that was asked
   bool has_real_time = true;
 };

@@ -326,27 +326,32 @@ TEST_P(IsolationDefinitionTest, TheCheckerAgreesAtEveryLevel) {
     EXPECT_GT(counts[name], 0) << name;
 }
 
-TEST(Isolation, WithRepeatedValuesItNeverContradictsTheDefinition) {
-  std::map<Verdict, int> counts;
+TEST_P(IsolationDefinitionTest, RepeatedValuesAreDecidedAsTheDefinitionSays) {
+  const bool has_lists = GetParam();
+  std::map<Verdict, int> counts;  // with doubtful reads
   for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
-    std::vector<Made> all = Generate(seed, /*has_lists=*/false);
+    std::vector<Made> all = Generate(seed, has_lists);
     for (Made& made : all) {
       for (auto& step : made.steps) {
         for (Value& value : step.values) value %= 5;
       }
     }
-    const Report report = Checked(TextOf(all, false));
+    const std::string text = TextOf(all, has_lists);
+    const Report report = Checked(text);
     for (std::size_t i = 0; i < EnumCount<Level>(); ++i) {
       const auto level = static_cast<Level>(i);
-      const bool is_allowed = Definition(all, false, DemandOf(level)).Allows();
+      // The definition of dirty reads needs unique elements.
+      if (has_lists && level == Level::kReadUncommitted) continue;
+      const bool is_allowed = Definition(all, has_lists, DemandOf(level)).Allows();
       ASSERT_NE(report.VerdictFor(level), is_allowed ? Verdict::kViolation : Verdict::kOk)
           << EnumName(level) << "\n"
-          << TextOf(all, false);
-      ++counts[report.VerdictFor(level)];
+          << text;
+      if (report.doubtful_reads > 0) ++counts[report.VerdictFor(level)];
     }
   }
-  EXPECT_GT(counts[Verdict::kOk], counts[Verdict::kUnknown]);
-  EXPECT_GT(counts[Verdict::kViolation], 3'000);
+  EXPECT_GT(counts[Verdict::kOk], 1'000);
+  EXPECT_GT(counts[Verdict::kViolation], 1'000);
+  EXPECT_LT(counts[Verdict::kUnknown], 30);
 }
 
 // Transactions that all overlap, and commit.
@@ -387,9 +392,15 @@ TEST(Isolation, AppendsBetweenTheMissedOneAndTheSeenOneAreLeftOut) {
   EXPECT_THAT(report.anomalies[0].transactions, ElementsAre(0, 3));
 }
 
-TEST(Isolation, AValueThatIsWrittenTwiceLeavesTheVerdictUnknown) {
-  const Report report = Checked(Concurrent({"[:w x 1]", "[:w x 1]", "[:r x 1]"}));
-  EXPECT_EQ(report.VerdictFor(Level::kSerializable), Verdict::kUnknown);
+TEST(Isolation, EachWriterOfARepeatedValueIsTried) {
+  const auto with_reader = [](const std::string& reads) {
+    return Checked(Concurrent({"[:w a 7] [:w b 1]", "[:w a 7] [:w b 2]", reads}));
+  };
+  EXPECT_TRUE(with_reader("[:r a 7] [:r b 1]").HasOrderFor(Level::kSerializable));
+  const Report half = with_reader("[:r a 7] [:r b nil]");
+  EXPECT_EQ(half.VerdictFor(Level::kReadCommitted), Verdict::kOk);
+  ASSERT_EQ(half.VerdictFor(Level::kSerializable), Verdict::kViolation);
+  EXPECT_THAT(half.Against(Level::kSerializable)->orders.at(0), HasSubstr("T3 read a = 7"));
 }
 
 TEST(Isolation, AnAbortedTransactionMayBeTriedAgain) {

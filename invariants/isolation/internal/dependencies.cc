@@ -38,7 +38,8 @@ using Steps = std::span<const Index>;
 
 class Inference {
  public:
-  Inference(const History& history, Report& report) : history_(history), report_(report) {}
+  Inference(const History& history, const AssumedWrites& assumed, Report& report)
+      : history_(history), assumed_(assumed), report_(report) {}
 
   Dependencies Run() {
     graph_.nodes = static_cast<Index>(history_.transactions.size());
@@ -163,23 +164,40 @@ class Inference {
     return are_unique;
   }
 
+  Doubt DoubtOf(Index read, Index place) const {
+    return {step(read).key, history_.has_lists ? place : read,
+            history_.ValuesOf(step(read))[place]};
+  }
+  // Notes the values of the read that have several writers, and no assumed one.
+  bool NoteDoubts(Index read) {
+    bool has_doubts = false;
+    for (Index place = 0; place < step(read).size; ++place) {
+      const Doubt doubt = DoubtOf(read, place);
+      if (!Repeats(doubt.value) || assumed_.contains(doubt)) continue;
+      found_.doubts.try_emplace(doubt, read);
+      has_doubts = true;
+    }
+    return has_doubts;
+  }
+  bool Repeats(Value value) const {
+    const auto known = writers_.find(value);
+    return known != writers_.end() && known->second == kNone;
+  }
+
   // Leaves out the reads that do not tell their writers. That can only remove anomalies.
   void DropDoubtfulReads(Key& key) {
-    const auto repeats = [this](Value value) {
-      const auto known = writers_.find(value);
-      return known != writers_.end() && known->second == kNone;
-    };
     std::size_t kept = 0;
     Index own = kNone;  // the latest write
     for (const Index one : key.steps) {
       const auto seen = history_.ValuesOf(step(one));
       if (step(one).writes) own = one;
-      if (step(one).writes || std::ranges::none_of(seen, repeats)) {
+      const bool reads_own = !history_.has_lists && own != kNone && owner(own) == owner(one);
+      if (!step(one).writes && reads_own && !seen.empty() && Repeats(seen[0])) {
+        if (seen[0] != history_.ValuesOf(step(own))[0]) FoundOwn(own, one);
+      } else if (step(one).writes || !NoteDoubts(one)) {
         key.steps[kept++] = one;
-      } else if (history_.has_lists || own == kNone || owner(own) != owner(one)) {
-        if (report_.doubtful_reads++ == 0) first_doubt_ = one;
-      } else if (seen[0] != history_.ValuesOf(step(own))[0]) {
-        FoundOwn(own, one);
+      } else {
+        ++report_.doubtful_reads;
       }
     }
     key.steps = key.steps.first(kept);
@@ -205,21 +223,23 @@ class Inference {
           continue;
         key.strays.push_back(read);
       }
-      for (Index i = 0; i < seen.size(); ++i) {
-        if (seen[i] != history_.initial) origins_[step(read).begin + i] = OriginOf(seen[i], read);
-      }
+      for (Index i = 0; i < seen.size(); ++i) origins_[step(read).begin + i] = OriginOf(read, i);
     }
   }
 
-  Index OriginOf(Value value, Index read) {
+  Index OriginOf(Index read, Index place) {
+    const Value value = history_.ValuesOf(step(read))[place];
     const auto known = writers_.find(value);
+    const bool repeats = known != writers_.end() && known->second == kNone;
+    if (value == history_.initial && !repeats) return kNone;
     if (known == writers_.end()) {
       Found(kGarbage, {read}, [&] {
         return Did(read) + ", but no transaction wrote " + history_.ShowValue(value) + " there.";
       });
       return kNone;
     }
-    const Index write = known->second;
+    const Index write = repeats ? assumed_.at(DoubtOf(read, place)) : known->second;
+    if (write == kNone) return kNone;
     if (transaction(write).end == Transaction::End::kAborted) {
       Found(kAbortedRead, {write, read},
             [&] { return Did(write) + " and aborted, but " + Did(read) + "."; });
@@ -599,14 +619,6 @@ class Inference {
   }
 
   void TellLimits() {
-    report_.skips_keys = report_.doubtful_reads > 0;
-    if (report_.skips_keys) {
-      report_.limits.push_back(absl::StrCat(
-          "A read of a value that its key got twice does not tell its writer, and is not checked: ",
-          Did(first_doubt_),
-          report_.doubtful_reads > 1 ? absl::StrCat(", and ", report_.doubtful_reads - 1, " more.")
-                                     : "."));
-    }
     if (unseen_appends_ > 0) {
       report_.limits.push_back(absl::StrCat("No read has seen ", unseen_appends_,
                                             " of the committed appends, so they may have been "
@@ -615,6 +627,7 @@ class Inference {
   }
 
   const History& history_;
+  const AssumedWrites& assumed_;
   Report& report_;
   Dependencies found_;
   Graph& graph_ = found_.graph;
@@ -624,7 +637,7 @@ class Inference {
   std::vector<Index> origins_;       // beside History::values
   std::vector<bool> has_committed_;  // by transaction
   std::vector<Index> chains_;        // by transaction: the first of its chain
-  Index first_doubt_ = kNone;
+
   std::size_t unseen_appends_ = 0;
 
   // Of the current key or transaction.
@@ -635,8 +648,9 @@ class Inference {
 
 }  // namespace
 
-Dependencies InferDependencies(const History& history, Report& report) {
-  return Inference(history, report).Run();
+Dependencies InferDependencies(const History& history, const AssumedWrites& assumed,
+                               Report& report) {
+  return Inference(history, assumed, report).Run();
 }
 
 }  // namespace stampede::isolation

@@ -3,6 +3,7 @@
 #define STAMPEDE_ISOLATION_INTERNAL_GRAPH_H_
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "stampede/isolation/checker.h"
@@ -53,6 +54,16 @@ bool HasAdjacentRw(const std::vector<Edge>& cycle);
 // Joins each link to the edge before it.
 std::vector<Edge> WithoutHubs(const std::vector<Edge>& path);
 
+// A value that its key got more than once, where a read has it.
+struct Doubt {
+  Index key = 0;
+  Index place = 0;  // of a register: the read. Of a list: the position, in any read
+  Value value = 0;
+  auto operator<=>(const Doubt&) const = default;
+};
+// The write that is assumed for each; kNone for the initial value.
+using AssumedWrites = std::map<Doubt, Index>;
+
 // What the reads tell by themselves. All numbers are places in History::steps.
 struct Dependencies {
   Graph graph;
@@ -60,11 +71,13 @@ struct Dependencies {
   std::vector<bool> counts;   // by step: one of those, or a read of other transactions' writes
   // By step: the write that such a read has seen, or kNone; of an append, the one before it.
   std::vector<Index> versions;
-  bool has_open_orders = false;  // reads do not order all writes
+  bool has_open_orders = false;   // reads do not order all writes
+  std::map<Doubt, Index> doubts;  // those without an assumed write, each with its first read
 };
 
 // Adds the anomalies that are no cycles to the report, and its limits. dependencies.cc has it.
-Dependencies InferDependencies(const History& history, Report& report);
+Dependencies InferDependencies(const History& history, const AssumedWrites& assumed,
+                               Report& report);
 
 }  // namespace stampede::isolation
 
