@@ -115,6 +115,7 @@ bool Volume::SyncFile(std::uint64_t inode, Done done, std::uint64_t begin, std::
     ReportHitInStep(FaultHit::kSyncError);
     TellFailure("sync", inode, "the dirty pages will never be written");
     Do({Change::Kind::kSyncFailed, inode});
+    failed_syncs_.push_back(inode);
     env_.AfterChangeOfFile();
     return false;
   }

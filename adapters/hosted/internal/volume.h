@@ -2,12 +2,14 @@
 #ifndef STAMPEDE_HOSTED_INTERNAL_VOLUME_H_
 #define STAMPEDE_HOSTED_INTERNAL_VOLUME_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "stampede/core/contract/disk_faults.h"
 #include "stampede/hosted/internal/journal.h"
@@ -58,6 +60,11 @@ class Volume {
   // `sync-errors`, and then never calls `done`. With an `end` it syncs only the pages of that
   // range.
   bool SyncFile(std::uint64_t inode, Done done, std::uint64_t begin = 0, std::uint64_t end = 0);
+  // How many syncs have failed since the node started: of one file, and of all.
+  std::uint64_t failed_syncs(std::uint64_t inode) const {
+    return static_cast<std::uint64_t>(std::ranges::count(failed_syncs_, inode));
+  }
+  std::uint64_t failed_syncs() const { return failed_syncs_.size(); }
   void SyncFolder(std::string_view folder, Done done);
   void SyncAll(Done done);
   // The World has finished the syncs up to this number.
@@ -77,6 +84,7 @@ class Volume {
   Image image_;  // the result of applying the whole journal
   FileFaults faults_;
   std::uint64_t time_ = 0;
+  std::vector<std::uint64_t> failed_syncs_;                    // their inodes
   std::deque<std::pair<std::uint64_t, std::string>> syncing_;  // for the story, by number
 };
 

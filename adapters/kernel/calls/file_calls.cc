@@ -358,6 +358,17 @@ Result SyncAll(Process& process) {
   return 0;
 }
 
+Result SyncVolume(Process& process, int number) {
+  if (!process.IsOpen(number)) return -EBADF;
+  SyncAll(process);
+  const auto* const file = process.Find<OpenFile>(number);
+  const std::uint64_t failures = process.volume().failed_syncs();
+  if (file == nullptr || std::exchange(file->known_failures->of_volume, failures) == failures)
+    return 0;
+  process.allowed_exits.NoteFailedCall();
+  return -EIO;
+}
+
 Result Lock(Process& process, int number, int operation) {
   if (!process.IsOpen(number)) return -EBADF;
   const int lock = operation & ~LOCK_NB;
@@ -441,7 +452,8 @@ void AddFileCalls(CallTable& table) {
   table.Add<Allocate>(k_fallocate, k_fallocate64).Is(STAMPEDE_CALL(fallocate));
   table.Add<AllocateAsPosix, Fails::kNever>(k_posix_fallocate, k_posix_fallocate64);
   table.Add<SyncOpen>(k_fsync, k_fdatasync).Is(STAMPEDE_CALL(fsync)).Is(STAMPEDE_CALL(fdatasync));
-  table.Add<SyncAll>(k_sync, k_syncfs).Is(STAMPEDE_CALL(sync)).Is(STAMPEDE_CALL(syncfs));
+  table.Add<SyncAll>(k_sync).Is(STAMPEDE_CALL(sync));
+  table.Add<SyncVolume>(k_syncfs).Is(STAMPEDE_CALL(syncfs));
   table.Add<Lock>(k_flock).Is(STAMPEDE_CALL(flock));
 }
 

@@ -135,6 +135,12 @@ Result OpenAt(Process& process, int folder, const char* path, int flags, mode_t 
   return process.Open(std::move(file), closes_on_exec);
 }
 
+OpenFile::OpenFile(Process& process, int initial_flags, std::uint64_t inode)
+    : Description(process, initial_flags),
+      known_failures(std::make_shared<KnownFailures>(
+          KnownFailures{process.volume().failed_syncs(inode), process.volume().failed_syncs()})),
+      inode_(inode) {}
+
 OpenFile::~OpenFile() {
   if (replaces && process_.system().host.file_system() == hosted::FileSystemKind::kExt4)
     process_.volume().Note({hosted::internal::Change::Kind::kReplaced, inode_});
@@ -218,7 +224,11 @@ Result OpenFile::SyncRange(std::uint64_t begin, std::uint64_t end) {
                                  std::move(done));
     return true;
   });
-  if (synced) return 0;
+  const std::uint64_t failures = process_.volume().failed_syncs(inode_);
+  const bool has_news = std::exchange(known_failures->of_file, failures) != failures;
+  if (synced && !has_news) return 0;
+  if (synced)
+    process_.volume().TellFailure("sync", inode_, "a sync through another descriptor has failed");
   process_.allowed_exits.NoteFailedCall();
   process_.WaitUntil([] { return false; }, process_.env().Now() + Milliseconds(1));
   return -EIO;

@@ -3,6 +3,7 @@
 #define STAMPEDE_KERNEL_DISK_OPEN_FILE_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -16,9 +17,14 @@ namespace stampede::kernel {
 
 class OpenFile final : public Description {
  public:
-  OpenFile(Process& process, int initial_flags, std::uint64_t inode)
-      : Description(process, initial_flags), inode_(inode) {}
+  // Linux reports a failed sync once to each description that was open at the time: fsync(2). These
+  // count the failures that this one knows of. Its mappings share them.
+  struct KnownFailures {
+    std::uint64_t of_file = 0;
+    std::uint64_t of_volume = 0;
+  };
 
+  OpenFile(Process& process, int initial_flags, std::uint64_t inode);
   ~OpenFile() override;
 
   std::uint64_t inode() const { return inode_; }
@@ -49,6 +55,7 @@ class OpenFile final : public Description {
 
   int lock = LOCK_UN;     // of flock
   bool replaces = false;  // opening has cut the file to nothing
+  std::shared_ptr<KnownFailures> known_failures;
 
  private:
   Result Put(std::int64_t offset, std::string_view bytes, bool advances);

@@ -420,8 +420,8 @@ bool Machine::FollowRemap() {
   if (result < 0) return true;
   std::vector<MappedFile>& files = task().program.mapped_files;
   if (number == SYS_mremap) {
-    if (const std::uint64_t inode = task().FileAt(from))
-      files.push_back({to, to + self.general(REG_RDX), inode});
+    if (const MappedFile* const old = task().MappedFileAt(from))
+      files.push_back({to, to + self.general(REG_RDX), old->inode, old->known_failures});
   } else if ((word(REG_RDX) & PROT_WRITE) != 0) {
     for (const MappedFile& one : files) {
       if (from < one.end && one.begin < from + self.general(REG_RSI))

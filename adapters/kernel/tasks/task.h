@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/fiber.h"
 #include "stampede/kernel/process.h"
 #include "stampede/kernel/tasks/code/endless_loop.h"
@@ -52,6 +53,7 @@ struct MappedFile {
   Address begin = 0;
   Address end = 0;
   std::uint64_t inode = 0;
+  std::shared_ptr<OpenFile::KnownFailures> known_failures;
 };
 
 // A process.
@@ -83,12 +85,17 @@ struct Task {
   };
 
   bool has_ended() const { return guest == nullptr; }
-  // The inode of the file that is shared at this address, or 0.
-  std::uint64_t FileAt(Address at) const {
+  // Null unless a file is shared at this address.
+  const MappedFile* MappedFileAt(Address at) const {
     for (auto one = program.mapped_files.rbegin(); one != program.mapped_files.rend(); ++one) {
-      if (one->begin <= at && at < one->end) return one->inode;
+      if (one->begin <= at && at < one->end) return &*one;
     }
-    return 0;
+    return nullptr;
+  }
+  // Its inode, or 0.
+  std::uint64_t FileAt(Address at) const {
+    const MappedFile* const file = MappedFileAt(at);
+    return file == nullptr ? 0 : file->inode;
   }
 
   // Null unless the address is code of a file.

@@ -114,7 +114,8 @@ Result MapFile(Machine& machine, Address at, std::uint64_t size, int protection,
     const Result mapped = guest.Map(at, size, protection, flags, real.get(), offset);
     const auto begin = static_cast<Address>(mapped);
     if (mapped >= 0 && is_shared)
-      machine.task().program.mapped_files.push_back({begin, begin + size, file->inode()});
+      machine.task().program.mapped_files.push_back(
+          {begin, begin + size, file->inode(), file->known_failures});
     if ((protection & PROT_EXEC) != 0) note(mapped, {real, file->Path()});
     return mapped;
   }
@@ -148,6 +149,7 @@ Result SyncMapped(Machine& machine, Address at, std::uint64_t size, int flags) {
     const std::uint64_t inode = machine.task().FileAt(page);
     if (inode == 0 || std::exchange(latest, inode) == inode) continue;
     auto file = std::make_shared<OpenFile>(machine, O_RDWR, inode);
+    file->known_failures = machine.task().MappedFileAt(page)->known_failures;
     OpenFile& kept = *file;
     machine.thread().used = std::move(file);
     if (const Result error = kept.Sync()) return error;
