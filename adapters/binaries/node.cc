@@ -374,7 +374,7 @@ std::optional<std::string> Node::TakeLine() {
 
 bool Node::DrainOutput() {
   if (output_ == nullptr || output_->bytes.empty()) return false;
-  const bool was_full = output_->bytes.size() + PIPE_BUF > kernel::Pipe::kCapacity;
+  const bool was_full = output_->bytes.size() + PIPE_BUF > output_->capacity;
   printed_ += std::exchange(output_->bytes, {});
   ++output_->edges.out;
   return was_full;

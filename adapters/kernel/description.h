@@ -58,13 +58,16 @@ class Description {
   virtual std::optional<LocalTime> deadline() const { return std::nullopt; }
   // For FIONREAD.
   virtual Result Readable() { return -ENOTTY; }
+  // For SIOCOUTQ.
+  virtual Result Unsent() { return -ENOTTY; }
   virtual void Stat(struct stat& status) const { status.st_mode = S_IFCHR | 0666; }
 
   bool blocks() const { return (flags & O_NONBLOCK) == 0; }
   bool may_read() const { return (flags & O_ACCMODE) != O_WRONLY; }
   bool may_write() const { return (flags & O_ACCMODE) != O_RDONLY; }
 
-  int flags;  // as F_GETFL gives them
+  int flags;      // as F_GETFL gives them
+  int owner = 0;  // F_SETOWN
 
  protected:
   // Moves `at`, as lseek(2) does on a file system that knows no holes.

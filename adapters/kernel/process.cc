@@ -65,6 +65,10 @@ Result Process::OnLack(std::string_view what, int) {
        std::string(what));
 }
 
+void Process::Ignore(std::string_view what) {
+  env().Log("the simulated kernel lacks {} {}", std::string(latest_call()), std::string(what));
+}
+
 void Process::CheckBuffer(std::size_t size, std::size_t room) {
   if (size > room)
     Fail("the program asked for more bytes than its buffer holds: " + std::string(latest_call()) +

@@ -6,10 +6,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <sys/resource.h>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -52,6 +54,7 @@ class Process {
     std::uint64_t folder = hosted::internal::kRootFolder;  // the current one
     std::string mounted_folder;                            // takes its place, if it is not empty
     mode_t mask = 022;
+    std::map<int, rlimit> limits = {};  // that were set, but for that of descriptors
   };
   static constexpr uid_t kUser = 1'000;  // also its group
 
@@ -100,8 +103,11 @@ class Process {
   // The simulated kernel lacks this use of the current call, though every Linux has it. A binary
   // gets the error; for a linked program it is a finding.
   Result Lacks(std::string_view what, int error = EINVAL) { return OnLack(what, error); }
-  // Linux may refuse `what` too, or ignore it if the error is 0. A hunt of binaries lists it.
+  // Linux may refuse `what` too, with this error. A hunt of binaries lists it.
   virtual Result Refuse(std::string_view /*what*/, int error) { return -error; }
+  // The current call goes on without `what`, though on Linux the program could notice the effect.
+  // For a binary that counts like Lacks(). The story of a linked program names it.
+  virtual void Ignore(std::string_view what);
   // Of the process that makes the call.
   virtual int own_id() const { return id; }
   // The check of _FORTIFY_SOURCE: fails the run if `size` exceeds the buffer's `room`.
@@ -113,6 +119,8 @@ class Process {
   virtual void Print(std::string_view text);
   // Zeroed memory that the program will free. Only functions of the C library need it.
   virtual void* Allocate(std::size_t /*size*/) { return nullptr; }
+  // The program closes this descriptor, in whatever way.
+  virtual void BeforeClose(const Description&) {}
   // For files that are mapped. A change of size has no bytes.
   virtual void BeforeUseOf(std::uint64_t /*inode*/) {}
   virtual void AfterChangeOf(std::uint64_t /*inode*/, std::int64_t /*offset*/, std::string_view) {}

@@ -66,6 +66,14 @@ inline constexpr Argument kOut = {Argument::Kind::kFixedInOut, sizeof(T)};
 template <class T>
 inline constexpr Argument kOutOrNull = {Argument::Kind::kFixedInOut, sizeof(T), true};
 
+// The bits of an argument that are simulated, or are hints. Any other is named to the user.
+struct Flags {
+  std::size_t argument = 0;
+  std::uint32_t simulated = ~std::uint32_t{0};
+  // What the call returns for another bit, as an older Linux would. With 0 it goes on without it.
+  int error = EINVAL;
+};
+
 struct CallName {
   std::int64_t number = -1;
   const char* name = nullptr;
@@ -87,6 +95,7 @@ class CallTable {
     const char* name = nullptr;
     Handler handler = nullptr;
     std::array<Argument, 6> arguments = {};
+    Flags flags = {};
   };
   struct Row {
     // Its handler simulates this system call.
@@ -102,6 +111,11 @@ class CallTable {
 
   // The calls that need only the kernel. Each front adds its own to a copy.
   static const CallTable& OfKernel();
+
+  // REQUIRES: the call has its row.
+  void SetFlags(CallName call, Flags flags) {
+    by_number_.at(static_cast<std::size_t>(call.number)).flags = flags;
+  }
 
   // These are null if the call is not simulated.
   const SystemCall* Find(std::int64_t number) const {

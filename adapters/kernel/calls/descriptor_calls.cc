@@ -1,13 +1,16 @@
 // The calls that work on any descriptor.
 #include <algorithm>
+#include <bit>
 #include <climits>
 #include <cstring>
 #include <sys/ioctl.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "absl/strings/str_cat.h"
 #include "stampede/kernel/calls/buffers.h"
 #include "stampede/kernel/calls/call_table.h"
+#include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 
@@ -91,7 +94,7 @@ Result SendFile(Process& process, int to, int from, std::int64_t* offset, std::s
     return -EINVAL;
   const std::int64_t at = offset != nullptr ? *offset : Seek(process, from, 0, SEEK_CUR);
   if (const auto* const end = process.Find<PipeEnd>(to))  // it waits only while the pipe is full
-    size = std::min(size, std::max<std::size_t>(Pipe::kCapacity - end->pipe->bytes.size(), 1));
+    size = std::min(size, std::max<std::size_t>(end->pipe->capacity - end->pipe->bytes.size(), 1));
   process.gathered().resize(std::min(size, kMost));
   Result moved = ReadAt(process, from, process.gathered().data(), process.gathered().size(), at);
   if (moved > 0)
@@ -116,7 +119,7 @@ Result Splice(Process& process, int from, std::int64_t* from_offset, int to,
   const auto can_move = [&] {
     const Pipe* const pipe = pipe_of(number);
     return pipe == nullptr || (drains ? !pipe->bytes.empty() || pipe->writers == 0
-                                      : pipe->bytes.size() < Pipe::kCapacity || pipe->readers == 0);
+                                      : pipe->bytes.size() < pipe->capacity || pipe->readers == 0);
   };
   if (!process.Await(can_move, process.Find(number)->blocks() && (flags & SPLICE_F_NONBLOCK) == 0))
     return -EAGAIN;
@@ -130,7 +133,8 @@ Result Splice(Process& process, int from, std::int64_t* from_offset, int to,
                               : Write(process, to, bytes.data(), bytes.size());
     if (moved > 0) Read(process, from, bytes.data(), static_cast<std::size_t>(moved));
   } else {
-    bytes.resize(std::clamp<std::size_t>(Pipe::kCapacity - pipe_of(to)->bytes.size(), 1, size));
+    bytes.resize(
+        std::clamp<std::size_t>(pipe_of(to)->capacity - pipe_of(to)->bytes.size(), 1, size));
     moved = offset != nullptr ? ReadAt(process, from, bytes.data(), bytes.size(), *offset)
                               : Read(process, from, bytes.data(), bytes.size());
     if (moved > 0) moved = Write(process, to, bytes.data(), static_cast<std::size_t>(moved));
@@ -141,6 +145,7 @@ Result Splice(Process& process, int from, std::int64_t* from_offset, int to,
 
 Result Close(Process& process, int number) {
   if (!process.IsOpen(number)) return -EBADF;
+  process.BeforeClose(*process.Find(number));
   const Process::Descriptor closed = std::exchange(process.descriptor(number), {});
   return 0;
 }
@@ -177,11 +182,31 @@ Result DuplicateTo(Process& process, int number, int to) {
   return DuplicateWith(process, number, to, 0);
 }
 
+// Only files have direct I/O. On a pipe the flag asks for packets.
+Result SetFlags(Process& process, Description& description, int flags) {
+  constexpr int kChangeable = O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME;
+  if (const auto* const file = dynamic_cast<OpenFile*>(&description);
+      (flags & O_DIRECT) != 0 && (file == nullptr || file->is_folder()))
+    return dynamic_cast<PipeEnd*>(&description) != nullptr
+               ? process.Refuse("O_DIRECT on a pipe", EINVAL)
+               : -EINVAL;
+  description.flags = (description.flags & ~kChangeable) | (flags & kChangeable);
+  return 0;
+}
+
+Result ResizePipe(Pipe& pipe, unsigned wanted) {
+  constexpr unsigned kMaxSize = 1 << 20;  // the default of fs.pipe-max-size
+  if (wanted > kMaxSize) return -EPERM;
+  const std::size_t capacity = std::bit_ceil(std::max(wanted, 4'096U));
+  if (capacity < pipe.bytes.size()) return -EBUSY;
+  ++pipe.edges.out;
+  return static_cast<Result>(pipe.capacity = capacity);
+}
+
 // The locks of fcntl are always granted: a node runs one server.
 Result Control(Process& process, int number, int command, std::int64_t argument) {
   Description* const description = process.Find(number);
   if (description == nullptr) return -EBADF;
-  constexpr int kChangeable = O_APPEND | O_NONBLOCK;
   const int value = static_cast<int>(argument);
   switch (command) {
     case F_DUPFD:
@@ -189,9 +214,7 @@ Result Control(Process& process, int number, int command, std::int64_t argument)
     case F_GETFD: return process.descriptor(number).closes_on_exec ? FD_CLOEXEC : 0;
     case F_SETFD: process.descriptor(number).closes_on_exec = (value & FD_CLOEXEC) != 0; return 0;
     case F_GETFL: return description->flags;
-    case F_SETFL:
-      description->flags = (description->flags & ~kChangeable) | (value & kChangeable);
-      return 0;
+    case F_SETFL: return SetFlags(process, *description, value);
     case F_GETLK:
     case F_OFD_GETLK:
       // NOLINTNEXTLINE(performance-no-int-to-ptr)
@@ -200,39 +223,59 @@ Result Control(Process& process, int number, int command, std::int64_t argument)
     case F_SETLK:
     case F_SETLKW:
     case F_OFD_SETLK:
-    case F_OFD_SETLKW:
-    case F_GETOWN:
-    case F_SETOWN: return 0;
+    case F_OFD_SETLKW: return 0;
+    case F_GETOWN: return std::max(description->owner, 0);
+    case F_SETOWN: description->owner = value; return 0;
     case F_SETLEASE:
     case F_NOTIFY:
     case F_ADD_SEALS:
     case F_GET_SEALS:
     case F_SET_RW_HINT: return process.Refuse("fcntl " + std::to_string(command), EINVAL);
-    case F_SETPIPE_SZ: process.Refuse("another size of a pipe", 0); [[fallthrough]];
-    case F_GETPIPE_SZ: return Pipe::kCapacity;
+    case F_SETPIPE_SZ:
+    case F_GETPIPE_SZ: {
+      const auto* const end = process.Find<PipeEnd>(number);
+      if (end == nullptr) return -EBADF;
+      return command == F_GETPIPE_SZ ? static_cast<Result>(end->pipe->capacity)
+                                     : ResizePipe(*end->pipe, static_cast<unsigned>(value));
+    }
     default: return process.Lacks("with the command " + std::to_string(command));
   }
 }
+
+// <linux/fs.h> has these, but clashes with the headers of glibc.
+constexpr unsigned kCloneFile = 0x4004'9409;
+constexpr unsigned kCloneRange = 0x4020'940D;
 
 Result ControlDevice(Process& process, int number, unsigned request, int* argument) {
   Description* const description = process.Find(number);
   if (description == nullptr) return -EBADF;
   switch (request) {
     case FIONBIO:
-      description->flags = (description->flags & ~O_NONBLOCK) | (*argument != 0 ? O_NONBLOCK : 0);
+    case FIOASYNC: {
+      const int flag = request == FIONBIO ? O_NONBLOCK : O_ASYNC;
+      description->flags = (description->flags & ~flag) | (*argument != 0 ? flag : 0);
       return 0;
-    case FIONREAD: {
-      const Result readable = description->Readable();
-      if (readable >= 0) *argument = static_cast<int>(readable);
-      return std::min<Result>(readable, 0);
+    }
+    case FIONREAD:
+    case TIOCOUTQ: {  // which is SIOCOUTQ
+      const Result bytes = request == FIONREAD ? description->Readable() : description->Unsent();
+      if (bytes >= 0) *argument = static_cast<int>(bytes);
+      return std::min<Result>(bytes, 0);
     }
     case FIOCLEX:
     case FIONCLEX: process.descriptor(number).closes_on_exec = request == FIOCLEX; return 0;
-    case TCGETS:
-    case TIOCGPGRP:
-    case TIOCGWINSZ: return -ENOTTY;
-    default: return process.Lacks("with the request " + std::to_string(request));
+    case kCloneFile:
+    case kCloneRange: return -EOPNOTSUPP;  // as on ext4
+    default: break;
   }
+  // No descriptor is a terminal, and none is a block device, whose requests have the type 0x12.
+  if ((_IOC_TYPE(request) == 'T' && request != FIOQSIZE) || _IOC_TYPE(request) == 0x12)
+    return -ENOTTY;
+  const std::string what = absl::StrCat("with the request 0x", absl::Hex(request));
+  // File systems differ in their requests, so programs expect a refusal.
+  return description->can_be_polled() || process.is_alone()
+             ? process.Lacks(what, ENOTTY)
+             : process.Refuse("ioctl " + what, ENOTTY);
 }
 Result IsTerminal(Process& process, int number) {
   return process.IsOpen(number) ? -ENOTTY : -EBADF;

@@ -183,39 +183,69 @@ Result OldStatPath(Process& process, int, const char* path, struct stat* status)
   return StatPath(process, path, status);
 }
 
-// `Status` is statfs or statvfs.
+// `Status` is statfs or statvfs. What is mounted beside the disk has no free block.
 template <class Status>
-Result DescribeVolume(Process& process, Status* status) {
-  process.allowed_exits.NoteLookAtDisk(process.env().Now(), process.volume().faults().full);
-  if (process.volume().faults().full)
-    stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
+Result DescribeVolume(Process& process, std::int64_t type, Status* status) {
+  constexpr std::uint64_t kBlocks = 1 << 24;
+  const bool is_disk = type == EXT4_SUPER_MAGIC || type == TMPFS_MAGIC;
+  const bool is_full = is_disk && process.volume().faults().full;
+  if (is_disk) process.allowed_exits.NoteLookAtDisk(process.env().Now(), is_full);
+  if (is_full) stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
   *status = {};
-  status->f_bsize = status->f_frsize = 4'096;
-  status->f_blocks = status->f_files = status->f_ffree = 1 << 24;
-  status->f_bfree = status->f_bavail = process.volume().faults().full ? 0 : status->f_blocks;
+  status->f_bsize = status->f_frsize = hosted::internal::Content::kBlockSize;
+  if (is_disk) {
+    const hosted::internal::Image& image = process.volume().image();
+    status->f_blocks = status->f_files = status->f_ffree = kBlocks;
+    std::uint64_t used = 0;
+    for (const auto& [inode, content] : image.contents) {
+      if (image.NameOf(inode).empty()) continue;
+      used += (content.Used() + content.kBlockSize - 1) / content.kBlockSize;
+      --status->f_ffree;
+    }
+    // Only the fault fills the disk.
+    status->f_bfree = status->f_bavail = is_full ? 0 : kBlocks - std::min(used, kBlocks / 2);
+  }
+  const int flags = ST_RELATIME | (type == OVERLAYFS_SUPER_MAGIC ? ST_RDONLY : 0);
   if constexpr (std::is_same_v<Status, struct statfs>) {
-    status->f_type = EXT4_SUPER_MAGIC;
+    constexpr int kFlagsAreValid = 0x20;  // statfs(2) calls it ST_VALID
+    status->f_type = type;
     status->f_namelen = NAME_MAX;
+    status->f_flags = flags | kFlagsAreValid;
   } else {
+    status->f_favail = status->f_ffree;
     status->f_namemax = NAME_MAX;
+    status->f_flag = static_cast<decltype(status->f_flag)>(flags);
   }
   return 0;
+}
+std::int64_t TypeOfDisk(Process& process, std::uint64_t inode) {
+  return PartitionOf(process, inode) == Partition::kSharedMemory ? TMPFS_MAGIC : EXT4_SUPER_MAGIC;
+}
+// The host's files are read-only, as those of a container's image.
+std::int64_t TypeOfMount(std::string_view path) {
+  return path == "/proc" || path.starts_with("/proc/") ? PROC_SUPER_MAGIC : OVERLAYFS_SUPER_MAGIC;
 }
 template <class Status>
 Result StatVolume(Process& process, const char* path, Status* status) {
   const Place place = Resolve(process, AT_FDCWD, path);
   if (const Result missing = place.Missing()) return missing;
-  *status = {};
-  if (place.mount != nullptr) return 0;
-  DescribeVolume(process, status);
-  if constexpr (std::is_same_v<Status, struct statfs>) {
-    if (PartitionOf(process, place.inode) == Partition::kSharedMemory) status->f_type = TMPFS_MAGIC;
-  }
-  return 0;
+  return DescribeVolume(
+      process, place.mount != nullptr ? TypeOfMount(place.path) : TypeOfDisk(process, place.inode),
+      status);
 }
 template <class Status>
 Result StatVolumeOf(Process& process, int number, Status* status) {
-  return process.IsOpen(number) ? DescribeVolume(process, status) : -EBADF;
+  struct stat found = {};
+  if (const Result closed = StatOpen(process, number, &found)) return closed;
+  const auto* const file = process.Find<OpenFile>(number);
+  const std::string path = process.Find(number)->Path();
+  return DescribeVolume(process,
+                        file != nullptr           ? TypeOfDisk(process, file->inode())
+                        : S_ISFIFO(found.st_mode) ? PIPEFS_MAGIC
+                        : S_ISSOCK(found.st_mode) ? SOCKFS_MAGIC
+                        : path.empty()            ? TMPFS_MAGIC
+                                                  : TypeOfMount(path),
+                        status);
 }
 
 Result LimitOfFiles(int name) {

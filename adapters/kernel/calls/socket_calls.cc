@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstring>
 #include <memory>
-#include <netinet/tcp.h>
 
 #include "stampede/kernel/calls/buffers.h"
 #include "stampede/kernel/calls/call_table.h"
@@ -10,6 +9,7 @@
 #include "stampede/kernel/net/interfaces.h"
 #include "stampede/kernel/net/ipv6.h"
 #include "stampede/kernel/net/pipe.h"
+#include "stampede/kernel/net/socket_options.h"
 #include "stampede/kernel/net/stream_socket.h"
 #include "stampede/kernel/net/unix_socket.h"
 #include "stampede/kernel/process.h"
@@ -52,11 +52,11 @@ Result NewSocket(Process& process, int family, int type, int protocol,
   } else if (family == AF_PACKET || (family == AF_INET && type == SOCK_RAW)) {
     return process.Refuse("raw sockets", EPERM);
   } else if (family != AF_INET) {
-    return -EAFNOSUPPORT;
+    return process.Refuse("sockets of the family " + std::to_string(family), EAFNOSUPPORT);
   } else if (type != SOCK_STREAM && type != SOCK_DGRAM) {
-    return -ESOCKTNOSUPPORT;
+    return process.Refuse("sockets of the type " + std::to_string(type), ESOCKTNOSUPPORT);
   } else if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) {
-    return -EPROTONOSUPPORT;
+    return process.Refuse("sockets of the protocol " + std::to_string(protocol), EPROTONOSUPPORT);
   } else if (type == SOCK_DGRAM) {
     made = std::make_shared<DatagramSocket>(process, flags);
   } else {
@@ -139,6 +139,12 @@ std::span<char> ControlOf(const msghdr& message) {
           message.msg_control == nullptr ? 0 : message.msg_controllen};
 }
 Result SendMessage(Process& process, int number, const msghdr* message, int how) {
+  // Control data of IP chooses a route or a priority. That of other levels changes what is sent.
+  auto* const whole = const_cast<msghdr*>(message);
+  for (cmsghdr* one = message->msg_control == nullptr ? nullptr : CMSG_FIRSTHDR(whole);
+       one != nullptr; one = CMSG_NXTHDR(whole, one)) {
+    if (one->cmsg_level == IPPROTO_UDP) process.Ignore("with control data of UDP");
+  }
   return SendWith(process, number, Gather(process, {message->msg_iov, message->msg_iovlen}), how,
                   {{message->msg_name, message->msg_namelen}, ControlOf(*message)});
 }
@@ -188,77 +194,15 @@ Result ReceiveMessage(Process& process, int number, msghdr* message, int how) {
 
 // --- Options and names ---------------------------------------------------------------------------
 
-// For the options of TCP.
-bool IsInRange(int name, std::string_view bytes) {
-  int value = -1;
-  if (bytes.size() >= sizeof(value)) std::memcpy(&value, bytes.data(), sizeof(value));
-  if (name == TCP_KEEPIDLE || name == TCP_KEEPINTVL) return 1 <= value && value <= INT16_MAX;
-  if (name == TCP_KEEPCNT) return 1 <= value && value <= INT8_MAX;
-  return name != TCP_USER_TIMEOUT || value >= 0;
-}
-
-// All options can be set and read. docs/files.md lists those that act.
 Result SetOption(Process& process, int number, int level, int name, const char* value,
                  socklen_t size) {
-  return WithSocket(process, number, [&](Socket& socket) -> Result {
-    if (level == SOL_SOCKET && size < sizeof(int)) return -EINVAL;
-    if (level == IPPROTO_TCP && socket.family() == AF_UNIX) return -EOPNOTSUPP;
-    if (level == IPPROTO_TCP && socket.type != SOCK_STREAM) return -ENOPROTOOPT;
-    if (level == IPPROTO_TCP && !IsInRange(name, {value, size})) return -EINVAL;
-    if (level == SOL_SOCKET && name == SO_ZEROCOPY)
-      return process.Refuse("SO_ZEROCOPY", EOPNOTSUPP);
-    if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF) &&
-        socket.family() != AF_NETLINK)
-      process.Refuse("another size of a socket's buffer", 0);
-    socket.options[{level, name}].assign(value, size);
-    socket.OnOption();
-    return 0;
+  return WithSocket(process, number, [&](Socket& socket) {
+    return SetSocketOption(process, socket, level, name, {value, size});
   });
-}
-
-template <class T>
-std::string BytesOfOption(const T& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof(value)};
-}
-// The value of an option that was never set.
-std::string UsualOption(Socket& socket, int level, int name) {
-  const auto* const local = dynamic_cast<UnixSocket*>(&socket);
-  if (level == IPPROTO_TCP && name == TCP_INFO) {
-    tcp_info info{};
-    info.tcpi_state = socket.is_listening() ? TCP_LISTEN
-                      : socket.PeerName()   ? TCP_ESTABLISHED
-                                            : TCP_CLOSE;
-    return BytesOfOption(info);
-  }
-  if (level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO))
-    return BytesOfOption(timeval{});
-  if (level == SOL_SOCKET && name == SO_LINGER) return BytesOfOption(linger{});
-  if (level == SOL_SOCKET && name == SO_PEERCRED)
-    return BytesOfOption(
-        ucred{local != nullptr ? local->peer_process() : 0, Process::kUser, Process::kUser});
-  if (level == SOL_SOCKET && name == SO_ERROR) return BytesOfOption(socket.TakeError());
-  const std::map<std::pair<int, int>, int> numbers = {
-      {{SOL_SOCKET, SO_TYPE}, socket.type},
-      {{SOL_SOCKET, SO_DOMAIN}, socket.is_ipv6 ? AF_INET6 : socket.family()},
-      {{SOL_SOCKET, SO_PROTOCOL},
-       socket.family() != AF_INET   ? 0
-       : socket.type == SOCK_STREAM ? IPPROTO_TCP
-                                    : IPPROTO_UDP},
-      {{SOL_SOCKET, SO_ACCEPTCONN}, socket.is_listening() ? 1 : 0},
-      {{SOL_SOCKET, SO_SNDBUF}, hosted::internal::Transport::kBuffer / 2},
-      {{SOL_SOCKET, SO_RCVBUF}, hosted::internal::Transport::kBuffer / 2},
-      {{SOL_SOCKET, SO_RCVLOWAT}, 1},
-      {{IPPROTO_TCP, TCP_MAXSEG}, 1'448},
-      {{IPPROTO_TCP, TCP_KEEPIDLE}, kKeepIdleOfLinux},
-      {{IPPROTO_TCP, TCP_KEEPINTVL}, kKeepIntervalOfLinux},
-      {{IPPROTO_TCP, TCP_KEEPCNT}, kKeepCountOfLinux}};
-  return BytesOfOption(numbers.contains({level, name}) ? numbers.at({level, name}) : 0);
 }
 Result GetOption(Process& process, int number, int level, int name, char* value, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
-    const auto set = socket.options.find({level, name});
-    const std::string bytes =
-        set != socket.options.end() ? set->second : UsualOption(socket, level, name);
+    const std::string bytes = GetSocketOption(process, socket, level, name);
     std::memset(value, 0, *size);
     *size = static_cast<socklen_t>(bytes.copy(value, *size));
     return 0;

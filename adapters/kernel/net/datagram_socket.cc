@@ -70,21 +70,25 @@ Result DatagramSocket::Receive(std::span<char> bytes, int how, Envelope& envelop
 }
 
 // A node has one address for others, so control data cannot choose another source.
-Result DatagramSocket::Send(std::string_view bytes, int, const Envelope& envelope) {
+Result DatagramSocket::Send(std::string_view bytes, int how, const Envelope& envelope) {
   Endpoint receiver = peer_.value_or(Endpoint());
   if (const Result error = envelope.name.size > 0 ? envelope.name.Read(receiver) : 0) return error;
+  if (begun_.has_value()) receiver = begun_->to;
   if (own.port == 0) Bind({});
-  if (envelope.name.size == 0 && !peer_.has_value()) return -EDESTADDRREQ;
+  if (envelope.name.size == 0 && !peer_.has_value() && !begun_.has_value()) return -EDESTADDRREQ;
   if (receiver.port == 0) return -EINVAL;
   if (IN_MULTICAST(receiver.host) || (receiver.host & 255) == 255)
     return process_.Lacks("to a broadcast or multicast address", ENETUNREACH);
   const Route route = RouteTo(receiver);
   if (route.error != 0) return route.error;
-  if (bytes.size() > hosted::internal::Transport::kLargestDatagram) return -EMSGSIZE;
-  if (route.node == process_.node()) {
-    Deliver(process_, route.from, route.to, bytes);
+  std::string whole = std::exchange(begun_, std::nullopt).value_or(Datagram()).bytes.append(bytes);
+  if (whole.size() > hosted::internal::Transport::kLargestDatagram) return -EMSGSIZE;
+  if ((how & MSG_MORE) != 0) {
+    begun_ = {route.from, receiver, {}, std::move(whole)};
+  } else if (route.node == process_.node()) {
+    Deliver(process_, route.from, route.to, whole);
   } else {
-    process_.transport().SendDatagram(route.node, receiver.port, own.port, bytes);
+    process_.transport().SendDatagram(route.node, receiver.port, own.port, whole);
   }
   ++edges_.out;
   return std::ssize(bytes);

@@ -42,6 +42,7 @@ class DatagramSocket final : public Socket {
 
   std::optional<Endpoint> peer_;
   std::deque<Datagram> queue_;
+  std::optional<Datagram> begun_;  // with MSG_MORE
   Edges edges_;
   bool reads_ = true;
 };

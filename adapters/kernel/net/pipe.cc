@@ -26,7 +26,7 @@ Result PipeEnd::Read(std::span<char> bytes) {
   if (bytes.empty()) return 0;
   if (!process_.Await([this] { return !pipe->bytes.empty() || pipe->writers == 0; }, blocks()))
     return -EAGAIN;
-  if (Pipe::kCapacity - pipe->bytes.size() < PIPE_BUF) ++pipe->edges.out;
+  if (pipe->capacity - pipe->bytes.size() < PIPE_BUF) ++pipe->edges.out;
   const std::size_t size = pipe->bytes.copy(bytes.data(), bytes.size());
   pipe->bytes.erase(0, size);
   return static_cast<Result>(size);
@@ -36,12 +36,12 @@ Result PipeEnd::Read(std::span<char> bytes) {
 Result PipeEnd::Write(std::string_view bytes) {
   const std::size_t least = bytes.size() <= PIPE_BUF ? bytes.size() : 1;
   const auto can_go_on = [&] {
-    return Pipe::kCapacity - pipe->bytes.size() >= least || pipe->readers == 0;
+    return pipe->capacity - pipe->bytes.size() >= least || pipe->readers == 0;
   };
   std::size_t done = 0;
   while (done < bytes.size() && process_.Await(can_go_on, blocks())) {
     if (pipe->readers == 0) return process_.BrokenPipe();
-    const std::string_view part = bytes.substr(done, Pipe::kCapacity - pipe->bytes.size());
+    const std::string_view part = bytes.substr(done, pipe->capacity - pipe->bytes.size());
     pipe->bytes += part;
     ++pipe->edges.in;
     done += part.size();
@@ -53,7 +53,7 @@ std::uint32_t PipeEnd::Events(std::uint32_t) {
   std::uint32_t events = 0;
   if (may_read() && !pipe->bytes.empty()) events |= POLLIN;
   if (may_read() && pipe->writers == 0 && pipe->all_writers != earlier_writers_) events |= POLLHUP;
-  if (may_write() && Pipe::kCapacity - pipe->bytes.size() >= PIPE_BUF) events |= POLLOUT;
+  if (may_write() && pipe->capacity - pipe->bytes.size() >= PIPE_BUF) events |= POLLOUT;
   return events | (may_write() && pipe->readers == 0 ? POLLERR : 0u);
 }
 

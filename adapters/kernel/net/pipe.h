@@ -11,8 +11,6 @@
 namespace stampede::kernel {
 
 struct Pipe {
-  static constexpr std::size_t kCapacity = 65'536;
-
   std::uint64_t inode = 0;
   bool is_named = false;  // the inode is one of the disk
   std::string bytes = {};
@@ -23,6 +21,7 @@ struct Pipe {
   int all_readers = 0;
   int all_writers = 0;
   Description::Edges edges = {};
+  std::size_t capacity = 65'536;
 };
 
 // The flags say which end it is. That of a named pipe may be both.

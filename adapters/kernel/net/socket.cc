@@ -67,6 +67,12 @@ void Socket::Stat(struct stat& status) const {
   status.st_nlink = 1;
 }
 
+// A datagram of UDP leaves at once. Linux counts the memory of what a local peer has not read.
+Result Socket::Unsent() {
+  if (family() != AF_INET) process_.Ignore("with SIOCOUTQ on a local socket");
+  return 0;
+}
+
 Result Socket::CopyMessage(std::string_view whole, std::span<char> bytes, int how,
                            Envelope& envelope) {
   const std::size_t copied = whole.copy(bytes.data(), bytes.size());

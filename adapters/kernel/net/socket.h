@@ -79,6 +79,7 @@ class Socket : public Description {
   }
   Result Write(std::string_view bytes) override { return Send(bytes, 0, {}); }
   void Stat(struct stat& status) const override;
+  Result Unsent() override;
 
   virtual Result Receive(std::span<char> bytes, int how, Envelope& envelope) = 0;
   virtual Result Send(std::string_view bytes, int how, const Envelope& envelope) = 0;

@@ -145,8 +145,11 @@ Result StreamSocket::ConnectTo(const SocketName& name) {
 // What arrived before a reset is read first. MSG_TRUNC discards the bytes: tcp(7).
 Result StreamSocket::ReceiveSome(std::span<char> bytes, int how) {
   const Transport::Connection& open = *connection();
+  const bool peeks_at_all = (how & MSG_PEEK) != 0 && (how & MSG_WAITALL) != 0;
   const std::size_t enough =
-      blocks() && (how & MSG_DONTWAIT) == 0 ? std::clamp<std::size_t>(bytes.size(), 1, least()) : 1;
+      blocks() && (how & MSG_DONTWAIT) == 0
+          ? std::clamp<std::size_t>(bytes.size(), 1, peeks_at_all ? Transport::kBuffer : least())
+          : 1;
   if (!Await([&] { return open.readable() >= enough || open.ended() || open.failed() || !reads_; },
              how, SO_RCVTIMEO) &&
       open.readable() == 0)
@@ -223,6 +226,29 @@ Description::Edges StreamSocket::edges() {
   if (connection() == nullptr) return {};
   return {connection()->arrivals + shutdowns_,
           connection()->departures + shutdowns_ + (connection()->ended() ? 1 : 0)};
+}
+
+// Here a peer acknowledges all that the two buffers hold. On Linux, what does not fit into its own
+// would wait at the sender.
+Result StreamSocket::Unsent() {
+  if (listens_) return -EINVAL;
+  if (connection() == nullptr || connection()->failed()) return 0;
+  const Transport::Connection& open = *connection();
+  constexpr std::uint64_t kOfPeer = Transport::kBuffer / 2;
+  const std::uint64_t unread = open.written() - open.read_by_peer;
+  if (unread <= kOfPeer) return std::ssize(open.unacked);
+  process_.Ignore("with SIOCOUTQ, if the peer's buffer is full");
+  return static_cast<Result>(std::max<std::uint64_t>(open.unacked.size(), unread - kOfPeer));
+}
+
+std::uint8_t StreamSocket::TcpState() const {
+  if (listens_) return TCP_LISTEN;
+  if (is_over()) return TCP_CLOSE;
+  const Transport::Connection& open = *connection();
+  if (open.state == StreamState::kConnecting) return TCP_SYN_SENT;
+  const bool has_peer_ended = open.end == open.received();
+  if (!open.shut) return has_peer_ended ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
+  return has_peer_ended ? TCP_LAST_ACK : open.end_acked ? TCP_FIN_WAIT2 : TCP_FIN_WAIT1;
 }
 
 Result StreamSocket::Readable() {

@@ -32,6 +32,9 @@ class StreamSocket final : public Socket {
   std::uint32_t Events(std::uint32_t wanted) override;
   Edges edges() override;
   Result Readable() override;
+  Result Unsent() override;
+  // As TCP_INFO has it.
+  std::uint8_t TcpState() const;
 
  private:
   using Transport = hosted::internal::Transport;

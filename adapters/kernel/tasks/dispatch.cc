@@ -51,6 +51,23 @@ class Copies {
     }
   }
 
+  // Whether the call moves bytes of a file with O_DIRECT through memory that is not aligned. The
+  // handler cannot tell, because it gets copies.
+  bool MisalignsDirectIo() const {
+    using enum Argument::Kind;
+    const Description* const file = machine_.thread().used.get();
+    const Argument::Kind kind = call_.arguments[1].kind;
+    if (file == nullptr || (file->flags & O_DIRECT) == 0 || call_.arguments[0].kind != kValue)
+      return false;
+    const auto is_misaligned = [](Address at, std::uint64_t size) {
+      return size > 0 && (at | size) % hosted::internal::kSectorSize != 0;
+    };
+    if (kind == kArrayIn || kind == kArrayOut) return is_misaligned(AddressAt(1), local_[1].size());
+    return std::ranges::any_of(parts_, [&](const iovec& part) {
+      return is_misaligned(Number(part.iov_base), part.iov_len);
+    });
+  }
+
   hosted::internal::Arguments passed{};
 
  private:
@@ -176,7 +193,7 @@ const CallTable& CallsOfBinaries() {
     CallTable all = CallTable::OfKernel();
     for (const auto add :
          {AddAbsentCalls, AddDescriptorCallsOfTasks, AddMemoryCalls, AddSemaphoreCalls,
-          AddSignalCalls, AddTaskCalls, AddTimerCalls, AddWaitCalls})
+          AddSignalCalls, AddTaskCalls, AddTimerCalls, AddWaitCalls, AddCallFlags})
       add(all);
     return all;
   }();
@@ -214,6 +231,7 @@ std::span<char> BufferFor(Thread& thread, std::uint64_t size) {
 
 Result CallWithCopies(Machine& machine, const CallTable::SystemCall& call) {
   Copies copies(machine, call);
+  if (copies.MisalignsDirectIo()) return -EINVAL;
   const Result result = call.handler(machine, copies.passed);
   copies.GiveBack(result);
   return result;
@@ -226,8 +244,10 @@ Result CallShared(Machine& machine) {
 Result Dispatch(Machine& machine) {
   const std::int64_t number = machine.thread().number;
   try {
-    if (const auto* const call = CallsOfBinaries().Find(number))
-      return CallWithCopies(machine, *call);
+    if (const auto* const call = CallsOfBinaries().Find(number)) {
+      const Result refused = CheckFlags(machine, *call);
+      return refused != 0 ? refused : CallWithCopies(machine, *call);
+    }
   } catch (const BadCall& bad) {
     return -bad.error;
   }

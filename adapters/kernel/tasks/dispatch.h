@@ -50,6 +50,9 @@ std::span<char> BufferFor(Thread& thread, std::uint64_t size);
 Result CallWithCopies(Machine& machine, const CallTable::SystemCall& call);
 Result CallShared(Machine& machine);
 
+// Returns the error for flags of the current call that are not simulated, or 0.
+Result CheckFlags(Machine& machine, const CallTable::SystemCall& call);
+
 Result Dispatch(Machine& machine);
 const char* NameOfCall(std::int64_t number);
 bool IsNameOfCall(std::string_view name);
@@ -64,6 +67,7 @@ Result Answer(Machine&) {
 
 // Each is in the source of its name.
 void AddAbsentCalls(CallTable& calls);
+void AddCallFlags(CallTable& calls);  // after all others
 void AddDescriptorCallsOfTasks(CallTable& calls);
 void AddMemoryCalls(CallTable& calls);
 void AddSemaphoreCalls(CallTable& calls);

@@ -199,12 +199,15 @@ void Machine::Resume() {
   shared_mappings_.WriteAllBack();
   if (report_.has_begun()) EndAtReport();
   if (end_.has_value()) return;
+  LookForMissedSigio();
+  const std::uint64_t changes_before_signals = changes_;
+  PunishStoresWithoutRoom();
 
   std::optional<LocalTime> first;
   const auto note = [&first](std::optional<LocalTime> at) {
     if (at.has_value()) first = std::min(first.value_or(*at), *at);
   };
-  if (calls_left_ <= 0) note(env().Now() + Microseconds(1));
+  if (calls_left_ <= 0 || changes_ != changes_before_signals) note(env().Now() + Microseconds(1));
   for (const auto& one : threads_) note(one->deadline);
   for (const auto& one : tasks_) {
     for (const auto& [number, timer] : one->timers) note(timer.at);
@@ -429,6 +432,13 @@ bool Machine::FollowRemap() {
     }
   }
   return true;
+}
+
+// A process that closes any descriptor of a file loses all its locks on that file: fcntl(2).
+void Machine::BeforeClose(const Description& description) {
+  const auto* const file = dynamic_cast<const OpenFile*>(&description);
+  if (file != nullptr && (file->flags & O_PATH) == 0)
+    locks_.Set({file->inode(), 0, INT64_MAX, F_UNLCK, {}, task().id});
 }
 
 std::int64_t Machine::ReadClock(bool is_wall) {

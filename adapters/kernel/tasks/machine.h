@@ -87,6 +87,8 @@ class Machine final : public Process {
   bool is_alone() const override { return false; }
   Result BrokenPipe() override;
   Result Refuse(std::string_view what, int error) override;
+  void Ignore(std::string_view what) override { OnLack(what, 0); }
+  void BeforeClose(const Description& description) override;
   int own_id() const override { return task().id; }
   void BeforeUseOf(std::uint64_t inode) override { shared_mappings_.WriteBack(inode); }
   void AfterChangeOf(std::uint64_t inode, std::int64_t offset, std::string_view bytes) override {
@@ -198,6 +200,8 @@ class Machine final : public Process {
   // signals.cc
   siginfo_t* QueuedBy(Task& owner, int timer) const;
   void Fault(const Trap& trap);
+  void PunishStoresWithoutRoom();
+  void LookForMissedSigio();
   // `restarts`: the thread's call was interrupted, and SA_RESTART would repeat it.
   void DeliverSignals(bool restarts);
   bool EnterHandler(const siginfo_t& info, const Action& action, Signals blocked);

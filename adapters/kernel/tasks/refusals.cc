@@ -6,8 +6,8 @@
 namespace stampede::kernel {
 
 Result Machine::Refuse(std::string_view what, int error) {
-  Note(error == 0 ? CaveatKind::kIgnoredCall : CaveatKind::kRefusedCall, what);
-  if (error != 0 && error != EPERM) NoteDoubt(what);
+  Note(CaveatKind::kRefusedCall, what);
+  if (error != EPERM) NoteDoubt(what);
   return -error;
 }
 
@@ -28,6 +28,18 @@ Result Machine::NoteLack(const std::string& call, const std::string& what, int e
   env().Log("the simulated kernel lacks {}", what);
   Note(CaveatKind::kMissingCall, what);
   return -error;
+}
+
+// Many programs ask for SIGIO and never wait for it. So it is missed only once input lies unread.
+void Machine::LookForMissedSigio() {
+  const auto is_due = [](Description& one) {
+    return (one.flags & O_ASYNC) != 0 && one.owner != 0 && one.can_be_polled() &&
+           (one.Events(POLLIN) & POLLIN) != 0;
+  };
+  if (Description* const due = FindAny<Description>(is_due)) {
+    due->owner = 0;  // once is enough
+    NoteLack("fcntl", "SIGIO", 0);
+  }
 }
 
 void Machine::NoteDoubt(std::string_view what) {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "stampede/core/process/check.h"
+#include "stampede/core/process/fault_hits.h"
 #include "stampede/kernel/disk/open_file.h"
 #include "stampede/sim/line_kind.h"
 
@@ -59,6 +60,14 @@ void SharedMappings::AddChangedSectors(std::uint64_t inode, int file,
     for (std::size_t i = 0; i < before.size(); i += kSector) {
       const std::string_view sector = std::string_view(now).substr(i, kSector);
       if (sector == std::string_view(before).substr(i, kSector)) continue;
+      if (volume_.faults().full &&
+          !volume_.image().contents.at(inode).HasRoom(begin + i, begin + i + 1)) {
+        stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
+        if (without_room_.insert(inode).second)
+          volume_.TellFailure("a store into the mapping", inode, "the disk is full");
+        Follow(inode, at + static_cast<off_t>(i), std::string_view(before).substr(i, kSector));
+        continue;
+      }
       changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
                          hosted::Bytes(std::string(sector))});
     }

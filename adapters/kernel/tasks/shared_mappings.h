@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "stampede/kernel/process.h"
@@ -27,6 +29,8 @@ class SharedMappings {
   void WriteAllBack();
   // The same, if programs can change this file in memory.
   void WriteBack(std::uint64_t inode);
+  // The files in which a program has stored into a hole while the disk was full.
+  std::set<std::uint64_t> TakeFilesWithoutRoom() { return std::exchange(without_room_, {}); }
 
  private:
   struct Mapping {
@@ -40,6 +44,7 @@ class SharedMappings {
   Process& process_;
   hosted::internal::Volume& volume_;
   std::map<std::uint64_t, Mapping> mappings_;  // by inode
+  std::set<std::uint64_t> without_room_;
 };
 
 }  // namespace stampede::kernel

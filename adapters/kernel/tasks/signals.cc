@@ -56,6 +56,9 @@ void Machine::Signal(Task& target, Thread* to, const siginfo_t& info) {
   const int signal = info.si_signo;
   if (target.has_ended()) return;
   if (signal == SIGKILL) return EndTask(target, SIGKILL);
+  if (signal == SIGSTOP ||
+      (signal == SIGTSTP && target.program.actions[SIGTSTP].handler == Action::kDefault))
+    NoteLack("kill", "signals that stop a process", 0);
   const auto takes = [signal](const Thread& one) {
     return (one.context.blocked & SignalBit(signal)) == 0;
   };
@@ -150,6 +153,29 @@ void Machine::Fault(const Trap& trap) {
   info.si_signo = trap.signal;
   info.si_code = trap.code;
   info.si_addr = reinterpret_cast<void*>(trap.address);  // NOLINT(performance-no-int-to-ptr)
+}
+
+// Linux raises SIGBUS at the store, which is noticed here only afterwards. A process that dies of
+// it is simulated well enough. A handler might have recovered from the real signal.
+void Machine::PunishStoresWithoutRoom() {
+  for (const std::uint64_t inode : shared_mappings_.TakeFilesWithoutRoom()) {
+    const auto maps_it = [inode](const auto& one) {
+      return !one->has_ended &&
+             std::ranges::count(one->task->program.mapped_files, inode, &MappedFile::inode) > 0;
+    };
+    const auto found = std::ranges::find_if(threads_, maps_it);
+    if (found == threads_.end()) continue;
+    Thread& thread = **found;
+    Action& action = thread.task->program.actions[SIGBUS];
+    if (action.handler != Action::kDefault && action.handler != Action::kIgnores)
+      NoteLack("mmap", "handlers of SIGBUS for a mapped file on a full disk", 0);
+    action = {};
+    thread.context.blocked &= ~SignalBit(SIGBUS);
+    siginfo_t info{};
+    info.si_signo = SIGBUS;
+    info.si_code = BUS_ADRERR;
+    Signal(*thread.task, &thread, info);
+  }
 }
 
 void Machine::DeliverSignals(bool restarts) {

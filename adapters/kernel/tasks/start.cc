@@ -115,7 +115,9 @@ Result Machine::Exec(Launch launch) {
   for (const auto& other : threads_)
     other->has_ended |= other.get() != thread_ && other->task.get() == &self;
   for (Descriptor& each : self.own.descriptors) {
-    if (each.closes_on_exec) each = {};
+    if (!each.closes_on_exec) continue;
+    if (each.description != nullptr) BeforeClose(*each.description);
+    each = {};
   }
   self.timers.erase(self.timers.lower_bound(0), self.timers.end());
   self.guest = *std::move(blank);

@@ -76,14 +76,6 @@ Result ControlDescriptor(Machine& machine, int number, int command, Pointer<stru
   return locks ? LockRange(machine, number, command, lock) : CallShared(machine);
 }
 
-// A process that closes any descriptor of a file loses all its locks on that file: fcntl(2).
-Result CloseDescriptor(Machine& machine, int number) {
-  if (const auto* const file = machine.Find<OpenFile>(number);
-      file != nullptr && (file->flags & O_PATH) == 0)
-    machine.locks().Set({file->inode(), 0, INT64_MAX, F_UNLCK, {}, machine.task().id});
-  return CallShared(machine);
-}
-
 Result TellInterfaces(Machine& machine, Pointer<ifconf> given) {
   ifconf room = given.Get();
   std::vector<ifreq> all = ListInterfaces(machine);
@@ -99,8 +91,6 @@ Result TellInterfaces(Machine& machine, Pointer<ifconf> given) {
 
 Result ControlAnyDevice(Machine& machine, int number, unsigned request, Pointer<ifreq> interface) {
   if (!machine.IsOpen(number)) return -EBADF;
-  // As with O_ASYNC, no SIGIO follows. nginx starts no worker if this fails.
-  if (request == FIOASYNC) return 0;
   if (machine.Find<Socket>(number) != nullptr && SIOCGIFNAME <= request &&
       request <= SIOCGIFINDEX) {
     if (request == SIOCGIFCONF)
@@ -111,11 +101,8 @@ Result ControlAnyDevice(Machine& machine, int number, unsigned request, Pointer<
     return error;
   }
   CallTable::SystemCall call = *CallTable::OfKernel().Find(SYS_ioctl);
-  if (request == FIONBIO || request == FIONREAD) {
+  if (request == FIONBIO || request == FIONREAD || request == FIOASYNC || request == TIOCOUTQ)
     call.arguments[2] = kOut<int>;
-  } else if (request != FIOCLEX && request != FIONCLEX) {
-    return -ENOTTY;
-  }
   return CallWithCopies(machine, call);
 }
 
@@ -135,7 +122,7 @@ Result OpenOldCounter(Machine& machine, unsigned count) {
 
 void AddDescriptorCallsOfTasks(CallTable& calls) {
   STAMPEDE_OWN_CALL(fcntl, ControlDescriptor);
-  STAMPEDE_OWN_CALL(close, CloseDescriptor);
+
   STAMPEDE_OWN_CALL(ioctl, ControlAnyDevice);
   STAMPEDE_OWN_CALL(recvfrom, ReceiveOrDiscard);
   STAMPEDE_OWN_CALL(eventfd, OpenOldCounter);

@@ -63,7 +63,6 @@ class MemoryFile final : public Description {
 };
 
 Result OpenMemoryFile(Machine& machine, Address, unsigned flags) {
-  if ((flags & ~unsigned{MFD_CLOEXEC | MFD_ALLOW_SEALING}) != 0) return -EINVAL;
   auto file =
       std::make_shared<MemoryFile>(machine, O_RDWR, RealFile::InMemory(""), ++machine.inodes);
   if (file->real->number() < 0) return machine.HostLacks("descriptors", ENFILE);
@@ -157,6 +156,11 @@ Result SyncMapped(Machine& machine, Address at, std::uint64_t size, int flags) {
   return 0;
 }
 
+// The stub takes all other advice.
+Result Advise(Machine& machine) {
+  return machine.Refuse("madvise with MADV_REMOVE", EOPNOTSUPP);
+}
+
 // --- Shared memory of System V: sysvipc(7) -------------------------------------------------------
 
 std::size_t CountAttachments(Machine& machine, int id) {
@@ -234,6 +238,7 @@ void AddMemoryCalls(CallTable& calls) {
   STAMPEDE_OWN_CALL(memfd_create, OpenMemoryFile);
   STAMPEDE_OWN_CALL(mmap, MapFile);
   STAMPEDE_OWN_CALL(msync, SyncMapped);
+  STAMPEDE_OWN_CALL(madvise, Advise);
   STAMPEDE_OWN_CALL(shmget, GetSegment);
   STAMPEDE_OWN_CALL(shmat, AttachSegment);
   STAMPEDE_OWN_CALL(shmdt, DetachSegment);

@@ -42,6 +42,8 @@ Result SetSignalStack(Machine& machine, Pointer<stack_t> given, Pointer<stack_t>
   if (machine.thread().general(REG_RSP) - reinterpret_cast<Address>(stack.ss_sp) < stack.ss_size)
     before.ss_flags = SS_ONSTACK;
   if (given) stack = given.Get();
+  if (given && (stack.ss_flags & ~(SS_DISABLE | SS_ONSTACK)) != 0)
+    machine.Ignore("with SS_AUTODISARM");
   if ((stack.ss_flags & SS_DISABLE) != 0) stack = Thread::Context().signal_stack;
   old.Set(before);
   return 0;

@@ -25,6 +25,9 @@ Result CloneThread(Machine& machine, std::uint64_t flags, Address stack, Pointer
   const bool is_thread = (flags & CLONE_THREAD) != 0;
   if (!is_thread && (flags & (CLONE_VM | CLONE_VFORK)) == CLONE_VM)
     return machine.Lacks("for a process that shares memory");
+  constexpr std::uint64_t kShared = CLONE_FILES | CLONE_FS;
+  if ((flags & kShared) != (is_thread ? kShared : 0))
+    return machine.Lacks("that shares descriptors or a directory otherwise than threads do");
   if ((flags & (CLONE_NEWNS | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET)) != 0) return -EPERM;
   Thread* const copy = machine.Clone(is_thread ? machine.thread().task : nullptr);
   if (copy == nullptr) return -EAGAIN;
@@ -101,7 +104,8 @@ Result Wait4(Machine& machine, int which, Pointer<int> told, int options, Pointe
   return child;
 }
 Result WaitId(Machine& machine, int type, int which, Pointer<siginfo_t> told, int options) {
-  if (type != P_ALL && type != P_PID && type != P_PGID) return -EINVAL;
+  if (type != P_ALL && type != P_PID && type != P_PGID)
+    return machine.Refuse("waitid for a pidfd", EINVAL);
   int status = 0;
   const Result child = AwaitChild(machine,
                                   type == P_ALL   ? -1
@@ -190,6 +194,7 @@ Result SetTls(Machine& machine, int what, Address address) {
   std::uint64_t& tls = machine.thread().context.registers.tls;
   if (what == ARCH_SET_FS) tls = address;
   if (what == ARCH_GET_FS) Pointer<Address>{&machine.guest(), address}.Set(tls);
+  if (what == ARCH_SET_GS || what == ARCH_GET_GS) return machine.Lacks("for the register GS");
   return what == ARCH_SET_FS || what == ARCH_GET_FS ? 0 : -EINVAL;
 }
 
@@ -221,17 +226,27 @@ Result ControlTask(Machine& machine, int what, Address argument) {
 
 // Only the limit of descriptors acts.
 Result Limit(Machine& machine, int, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
-  const auto hard = static_cast<rlim_t>(machine.MostDescriptors());
-  const rlimit wanted = given ? given.Get() : rlimit{RLIM_INFINITY, RLIM_INFINITY};
-  int& soft = machine.own().most_descriptors;
-  old.Set(what == RLIMIT_NOFILE
-              ? rlimit{static_cast<rlim_t>(soft), hard}
-              : rlimit{what == RLIMIT_STACK ? kStackSize : RLIM_INFINITY, RLIM_INFINITY});
-  if (what == RLIMIT_FSIZE && wanted.rlim_cur != RLIM_INFINITY) machine.Refuse("RLIMIT_FSIZE", 0);
-  if (what != RLIMIT_NOFILE || !given) return 0;
-  if (wanted.rlim_max > hard) return -EPERM;
+  if (what < 0 || what >= RLIM_NLIMITS) return -EINVAL;
+  Process::Own& own = machine.own();
+  rlimit before = {what == RLIMIT_STACK ? kStackSize : RLIM_INFINITY, RLIM_INFINITY};
+  if (own.limits.contains(what)) before = own.limits.at(what);
+  if (what == RLIMIT_NOFILE)
+    before = {static_cast<rlim_t>(own.most_descriptors),
+              static_cast<rlim_t>(machine.MostDescriptors())};
+  const rlimit wanted = given ? given.Get() : before;
+  old.Set(before);
+  if (!given) return 0;
+  if (wanted.rlim_max > before.rlim_max) return -EPERM;
   if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
-  soft = static_cast<int>(wanted.rlim_cur);
+  if (what == RLIMIT_NOFILE) {
+    own.most_descriptors = static_cast<int>(wanted.rlim_cur);
+    return 0;
+  }
+  own.limits[what] = wanted;
+  const bool is_noticed =
+      what == RLIMIT_FSIZE || what == RLIMIT_CPU || what == RLIMIT_AS || what == RLIMIT_DATA;
+  if (is_noticed && wanted.rlim_cur != RLIM_INFINITY)
+    machine.Ignore("with the resource " + std::to_string(what));
   return 0;
 }
 Result GetLimit(Machine& machine, int what, Pointer<rlimit> old) {

@@ -19,7 +19,7 @@ itimerspec ExchangeTimer(Machine& machine, Task::Timer& timer,
   timer.at.reset();
   if (SpanOf(given->it_value) == Duration()) return old;
   if (Clocks::IsOfProcessor(timer.clock)) {
-    machine.Refuse("timers on processor time", 0);
+    machine.Ignore("on processor time");
   } else {
     timer.at = is_absolute ? machine.system().clocks.TimeOn(timer.clock, given->it_value)
                            : now + SpanOf(given->it_value);

@@ -190,7 +190,8 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
   const bool is_wanted = call[0] == SYS_mmap ? (call[4] & MAP_TYPE) != MAP_PRIVATE
                                              : channel.traps_remaps && (call[0] == SYS_mprotect ||
                                                                         call[0] == SYS_mremap);
-  if (Word result = 0; signal == SIGSYS && !is_wanted && MakeHere(call, result)) {
+  const bool changes_file = call[0] == SYS_madvise && call[3] == MADV_REMOVE;
+  if (Word result = 0; signal == SIGSYS && !is_wanted && !changes_file && MakeHere(call, result)) {
     live[REG_RAX] = result;
     return;
   }
