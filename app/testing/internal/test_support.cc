@@ -13,6 +13,7 @@
 #include "stampede/core/process/inherited_state.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/findings/scenario_files.h"
 #include "stampede/hunt/findings/without_defect.h"
 #include "stampede/hunt/internal/evidence.h"
 #include "stampede/hunt/internal/sabotage_audit.h"
