@@ -272,7 +272,7 @@ TEST(FaultChoice, WhatCannotBeReadIsRefusedWithWhatThereIs) {
   for (const char* drift : {"", "1", "%", "-1%", "1.%", ".5%", "100.0001%", "1.23456%", "1e2%"}) {
     EXPECT_THAT(message(ParseDrift(drift)), HasSubstr("is not a drift from 0% to 100%")) << drift;
   }
-  for (const char* range : {"", "5", "5ms..", "..5ms", "5ms..1ms", "1ms-5ms", "2h"}) {
+  for (const char* range : {"", "5", "5ms..", "..5ms", "5ms..1ms", "1ms-5ms", "366d"}) {
     EXPECT_THAT(message(ParseLatency(range)), HasSubstr("is not a range of latencies")) << range;
   }
 }

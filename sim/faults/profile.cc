@@ -10,7 +10,7 @@ absl::StatusOr<LatencyRange> ParseLatency(std::string_view text) {
   const bool range = dots != std::string_view::npos;
   const auto min = ParseDuration(text.substr(0, dots));
   const auto max = range ? ParseDuration(text.substr(dots + kDots.size())) : min;
-  if (!min.has_value() || !max.has_value() || *max < *min) {
+  if (!min.has_value() || !max.has_value() || *max < *min || *max > kMaxInterval) {
     return absl::InvalidArgumentError(
         "'" + std::string(text.substr(0, 64)) +
         "' is not a range of latencies such as 1ms..50ms, 300us..1.5ms or 5ms, up to 365d");
