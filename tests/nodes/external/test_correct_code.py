@@ -110,7 +110,7 @@ def test_a_span_has_units_up_to_days(tmp_path, span, code):
 
 
 def test_a_bound_that_no_run_can_wait_for_is_refused():
-    code, said = stampede("hunt", "abd", "--set=client_retry=300d", "--runs=1")
+    code, said = stampede("hunt", "abd", f"--set=client_retry={300 * 86400 * 10**6}", "--runs=1")
     assert code == 2 and "10 years" in said, said
 
 
