@@ -572,12 +572,13 @@ bool AnyWorld::IsIdle(Time end, std::uint64_t& idle_windows) const {
         if (InvokeNext(event)) return true;
         break;
       case EventKind::kWindow:
-        if (healed_) break;
+        if (healed_ || now_ != Time() + settings().window * static_cast<std::int64_t>(next_window_))
+          break;
         if (IsIdle(end, idle_windows)) {
           queue_.Push(event);
           return false;
         }
-        BeginWindow(window_ + 1);
+        BeginWindow(next_window_);
         break;
       case EventKind::kDisk:
         if (EndSync(event)) return true;

@@ -75,6 +75,9 @@ class RunState {
   std::vector<Effect> leaving_;  // empty except inside EndSync()
 
   std::uint64_t window_ = 0;
+  std::uint64_t next_window_ = 0;    // an event of any other window is stale
+  std::uint64_t quiet_windows_ = 0;  // in a row without a step
+  std::uint64_t step_at_window_ = 0;
   bool faults_strike_ = false;  // faults_.StrikesMessages()
   FaultState earlier_faults_;   // the faults before the latest change
   WhoMustProgress progress_;
@@ -335,6 +338,8 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   void ReleaseHeld(const ReleasePoint& point);
   void Resume(const Scheduled& event);
   void ResumePausedEvents();
+  void ScheduleWindow(std::uint64_t window);
+  void ResumeWindows();
   void ResumeAtWindow();
   void CountMessageFault(NodeId from, NodeId to, const MessageFault& fault);
   WhoMustProgress::Scene scene() const { return {nodes(), settings(), faults_, up_}; }

@@ -67,7 +67,7 @@ ADD = {"invoke": {"type": "add", "element": 41}}
     "steps",
     [
         [ADD, {"until": "clients done"}],
-        [ADD, {"settle": True}],
+        [ADD, {"run": "5ms"}, {"settle": True}],
         [ADD, {"until": "clients done"}, {"heal": "all"}, {"until": "clients done"}, {"run": "1s"}],
     ],
 )
@@ -109,8 +109,17 @@ def test_a_span_has_units_up_to_days(tmp_path, span, code):
     assert found == code, said
 
 
+def test_faults_go_on_after_a_long_silence(tmp_path):
+    steps = {"run": "400d"}, {"pause": "r0", "for": "20ms"}, ADD, {"until": "clients done", "within": "50ms"}
+    file = scenario(tmp_path, *steps)
+    code, said = stampede("run", file, "--trace", tmp_path / "trace", node=node(tmp_path, QUEUE))
+    assert code == 0, said
+    code, said = stampede("replay", tmp_path / "trace", node=node(tmp_path, QUEUE))
+    assert code == 0, said
+
+
 def test_a_bound_that_no_run_can_wait_for_is_refused():
-    code, said = stampede("hunt", "abd", f"--set=client_retry={300 * 86400 * 10**6}", "--runs=1")
+    code, said = stampede("hunt", "abd", "--set=client_retry=300d", "--runs=1")
     assert code == 2 and "10 years" in said, said
 
 

@@ -210,3 +210,4 @@ ANNOUNCED = {
 if __name__ == "__main__":
     for probe in SIMULATED if sys.argv[1] == "simulated" else [ANNOUNCED[sys.argv[1]]]:
         print(probe.__name__, attempt(probe), flush=True)
+    sys.exit(1)  # a program that ends well has done without what it was refused

@@ -15,9 +15,10 @@ from conftest import HERE
 def on_both(folder, name):
     """Returns the lines on Linux, and what play() does for a node that fails after the probe."""
     shutil.copy(HERE / "kernel/flag_probes.py", folder)
-    real = subprocess.check_output(["/usr/bin/python3", "flag_probes.py", name], cwd=folder, text=True)
-    option = cluster(folder, f"python3 -S /project/flag_probes.py '{name}'; exit 1", {"ready": {"line": "never"}})
-    return real.splitlines(), *play(folder, option, {"run": "3s"})
+    real = subprocess.run(["/usr/bin/python3", "flag_probes.py", name], cwd=folder, text=True, capture_output=True)
+    assert not real.stderr
+    option = cluster(folder, ["python3", "-S", "/project/flag_probes.py", name], {"ready": {"line": "never"}})
+    return real.stdout.splitlines(), *play(folder, option, {"run": "3s"})
 
 
 def test_what_is_simulated_agrees_with_linux_and_excuses_nothing(tmp_path):
