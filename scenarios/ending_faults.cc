@@ -137,11 +137,11 @@ bool ScenarioDriver::WaitsForTimeline(CheckedRun& run) {
 
 // Only the first message of a rule counts, since one with "every" may never run out of them.
 void ScenarioDriver::NotePostponedMessages(CheckedRun& run) {
-  std::erase_if(postponing_, [&](const auto& rule) {
-    if (!AdversaryOf(run).Used(rule.first)) return false;
-    arrivals_until_ = std::max(arrivals_until_, run.now() + rule.second + scenario_->latency_max);
-    return true;
-  });
+  for (const std::size_t rule : AdversaryOf(run).TakeNewlyUsed()) {
+    if (const auto found = postponing_.extract(rule))
+      arrivals_until_ =
+          std::max(arrivals_until_, run.now() + found.mapped() + scenario_->latency_max);
+  }
 }
 
 // A file that ends with `invoke` would pass before any replica has seen the operation.

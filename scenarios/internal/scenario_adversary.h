@@ -65,6 +65,8 @@ class ScenarioAdversary final : public Adversary {
 
   // Whether the rule was ever applied to a message.
   bool Used(std::size_t rule) const { return rules_[rule].used; }
+  // The rules that were first applied since the last call.
+  std::vector<std::size_t> TakeNewlyUsed() { return std::exchange(newly_used_, {}); }
   // Whether that changed what happened to the message.
   bool HadEffect(std::size_t rule) const { return rules_[rule].had_effect; }
   bool IsOver(std::size_t rule) const { return rules_[rule].is_over; }
@@ -228,7 +230,8 @@ class ScenarioAdversary final : public Adversary {
   // Adds the rule's fault to `fault`. If both have a delay, that of `fault` wins.
   void ApplyRule(MessageRule& rule, MessageFault& fault) const {
     const MessageFault& added = rule.fault;
-    rule.used = true;
+    if (!std::exchange(rule.used, true))
+      newly_used_.push_back(static_cast<std::size_t>(&rule - rules_.data()));
     rule.is_over = !rule.every;
     rule.had_effect |= added.drop || added.duplicate || (!hold_all_ && !added.quiet());
     fault.drop |= added.drop;
@@ -254,6 +257,7 @@ class ScenarioAdversary final : public Adversary {
   std::vector<MessageRule> rules_;
   absl::flat_hash_map<std::uint64_t, std::size_t> by_name_;  // rules about one named message
   std::vector<std::size_t> by_kind_;                         // the other rules
+  std::vector<std::size_t> newly_used_;
   std::size_t first_by_kind_ = 0;                       // earlier entries of by_kind_ are used up
   absl::flat_hash_map<std::uint64_t, bool> held_here_;  // messages held here, not by beneath_
   absl::flat_hash_map<std::uint64_t, FixedEntropy> entropy_;  // by input
