@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "stampede/core/keyed_random.h"
+#include "stampede/core/text/time_text.h"
 #include "stampede/core/values/time.h"
 #include "stampede/sim/engine/type_numbers.h"
 
@@ -22,20 +23,21 @@ enum class EventKind : std::uint32_t { kMessage, kTimer, kBoot, kInvoke, kWindow
 class Scheduled {
  public:
   static constexpr int kTieBits = 20;
-  static constexpr std::int64_t kMostTime = (std::int64_t{1} << 44) - 1;  // microseconds
+  static constexpr std::int64_t kMostTime = kMaxDuration.microseconds();  // no later event is taken
 
   // A sentinel that sorts after all events.
   constexpr Scheduled() = default;
-  // REQUIRES: 0 <= at < 2^44 microseconds, which is 203 days; index < 2^28. Only the low 20 bits of
-  // `tie` are used.
+  // REQUIRES: 0 <= at, and index < 2^28. Only the low 20 bits of `tie` are used.
   constexpr Scheduled(Time at, std::uint32_t tie, EventKind kind, std::uint32_t index)
-      : key_(static_cast<std::uint64_t>(at.microseconds()) << kTieBits |
-             (tie & ((1u << kTieBits) - 1))),
-        event_(static_cast<std::uint32_t>(kind) << kIndexBits | index) {}
+      : key_(static_cast<std::uint64_t>(at.microseconds())),
+        event_(std::uint64_t{tie & ((1u << kTieBits) - 1)} << 32 |
+               static_cast<std::uint32_t>(kind) << kIndexBits | index) {}
 
-  Time at() const { return Time(static_cast<std::int64_t>(key_ >> kTieBits)); }
-  std::uint32_t tie() const { return static_cast<std::uint32_t>(key_ & ((1u << kTieBits) - 1)); }
-  EventKind kind() const { return static_cast<EventKind>(event_ >> kIndexBits); }
+  Time at() const { return Time(static_cast<std::int64_t>(key_)); }
+  std::uint32_t tie() const { return static_cast<std::uint32_t>(event_ >> 32); }
+  EventKind kind() const {
+    return static_cast<EventKind>(static_cast<std::uint32_t>(event_) >> kIndexBits);
+  }
   std::uint32_t index() const {
     return static_cast<std::uint32_t>(event_) & ((1u << kIndexBits) - 1);
   }
@@ -49,8 +51,8 @@ class Scheduled {
   friend class EventQueue;
   static constexpr int kIndexBits = 28;
 
-  std::uint64_t key_ = ~std::uint64_t{0};  // time and tie: one comparison
-  std::uint64_t event_ = ~std::uint64_t{0};
+  std::uint64_t key_ = ~std::uint64_t{0};    // the time
+  std::uint64_t event_ = ~std::uint64_t{0};  // the tie, the kind and the index
 };
 
 // Most events are messages, which are due before nearly all timers. So a short sorted array holds

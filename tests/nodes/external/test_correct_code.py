@@ -89,7 +89,7 @@ def test_only_content_counts_as_nondeterminism_and_its_field_is_named(tmp_path, 
 
 def test_a_finding_after_years_can_be_saved(tmp_path):
     lease = node(tmp_path, LEASE.replace("SECONDS", "2 * 365 * 86400").replace("TIMEOUT", "20 * 86400"))
-    options = "--replicas=1", "--faults=none", "--out=found"
+    options = "--replicas=1", "--faults=none", "--strategy=swarm", "--out=found"
     code, said = hunt(lease, *options, runs=3, cwd=tmp_path)
     assert code == 1, said
     (story,) = tmp_path.glob("found/groups/*/story.json")
