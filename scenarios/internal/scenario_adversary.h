@@ -228,7 +228,7 @@ class ScenarioAdversary final : public Adversary {
   }
 
   // Adds the rule's fault to `fault`. If both have a delay, that of `fault` wins.
-  void ApplyRule(MessageRule& rule, MessageFault& fault) const {
+  void ApplyRule(MessageRule& rule, MessageFault& fault) {
     const MessageFault& added = rule.fault;
     if (!std::exchange(rule.used, true))
       newly_used_.push_back(static_cast<std::size_t>(&rule - rules_.data()));
