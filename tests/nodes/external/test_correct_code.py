@@ -75,7 +75,11 @@ def test_the_operation_that_follows_an_abandoned_one_is_new(tmp_path, steps):
     file = scenario(tmp_path, {"drop": "Reply r0->c0"}, *steps)
     code, said = stampede("replay", file, "--trace", tmp_path / "trace", node=node(tmp_path, QUEUE))
     lines = [json.loads(line) for line in (tmp_path / "trace").read_text().splitlines()]
-    invoked = [line["input"]["event"]["Invoke"] for line in lines if "Invoke" in line.get("input", {}).get("event", {})]
+    invoked = [
+        line["input"]["event"]["Invoke"]
+        for line in lines
+        if "Invoke" in line.get("input", {}).get("event", {})
+    ]
     added = [one["operation"]["element"] for one in invoked if one["operation"]["type"] == "add"]
     assert code == 0 and added[0] == 41 and len(set(added)) == len(added) == 2, said
     assert stampede("replay", tmp_path / "trace", node=node(tmp_path, QUEUE))[0] == 0
@@ -83,12 +87,16 @@ def test_the_operation_that_follows_an_abandoned_one_is_new(tmp_path, steps):
 
 @pytest.mark.parametrize(("value", "code"), [("1", 0), ("turn", 3)])
 def test_only_content_counts_as_nondeterminism_and_its_field_is_named(tmp_path, value, code):
-    found, said = hunt(node(tmp_path, REPORTS.replace("VALUE", value)), "--replicas=2", "--no-shrink")
+    found, said = hunt(
+        node(tmp_path, REPORTS.replace("VALUE", value)), "--replicas=2", "--no-shrink"
+    )
     assert found == code and bool(re.search(r"/k\d+: first", said)) == (code == 3), said
 
 
 def test_a_finding_after_years_can_be_saved(tmp_path):
-    lease = node(tmp_path, LEASE.replace("SECONDS", "2 * 365 * 86400").replace("TIMEOUT", "20 * 86400"))
+    lease = node(
+        tmp_path, LEASE.replace("SECONDS", "2 * 365 * 86400").replace("TIMEOUT", "20 * 86400")
+    )
     options = "--replicas=1", "--faults=none", "--strategy=swarm", "--out=found"
     code, said = hunt(lease, *options, runs=3, cwd=tmp_path)
     assert code == 1, said
@@ -110,7 +118,12 @@ def test_a_span_has_units_up_to_days(tmp_path, span, code):
 
 
 def test_faults_go_on_after_a_long_silence(tmp_path):
-    steps = {"run": "400d"}, {"pause": "r0", "for": "20ms"}, ADD, {"until": "clients done", "within": "50ms"}
+    steps = (
+        {"run": "400d"},
+        {"pause": "r0", "for": "20ms"},
+        ADD,
+        {"until": "clients done", "within": "50ms"},
+    )
     file = scenario(tmp_path, *steps)
     code, said = stampede("run", file, "--trace", tmp_path / "trace", node=node(tmp_path, QUEUE))
     assert code == 0, said
@@ -126,14 +139,20 @@ def test_a_bound_that_no_run_can_wait_for_is_refused():
 def test_only_steps_that_are_not_written_out_have_a_limit(tmp_path):
     steps = [{"run": "1us"}] * 100_500
     assert stampede("run", scenario(tmp_path, *steps, protocol="abd", cluster={}))[0] == 0
-    code, said = stampede("run", scenario(tmp_path, {"repeat": 100_500, "run": "1us"}, protocol="abd"))
+    code, said = stampede(
+        "run", scenario(tmp_path, {"repeat": 100_500, "run": "1us"}, protocol="abd")
+    )
     assert code == 2 and "at most 100000 steps" in said, said
 
 
 @pytest.mark.parametrize(("last", "hint"), [(9, "the violation rests on"), (8, "then in line 8")])
 def test_check_says_when_the_initial_value_changes_the_blamed_line(tmp_path, last, hint):
     operations = [("read", 5), ("write", 8), ("write", 9), ("read", last)]
-    events = [{"process": 0, "type": type, "f": f, "value": value} for f, value in operations for type in ("invoke", "ok")]
+    events = [
+        {"process": 0, "type": type, "f": f, "value": value}
+        for f, value in operations
+        for type in ("invoke", "ok")
+    ]
     (tmp_path / "history.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events))
     code, said = stampede("check", tmp_path / "history.jsonl")
     assert code == 1 and "--initial" in said and hint in " ".join(said.split()), said

@@ -62,18 +62,29 @@ def direct_io():
     results.append(attempt(os.writev, file, [page[3:4099]]))
     for flags in (0, os.O_DIRECT):
         fcntl.fcntl(file, fcntl.F_SETFL, flags)
-        results += [attempt(os.pwrite, file, b"tail", 0), fcntl.fcntl(file, fcntl.F_GETFL) & os.O_DIRECT]
+        results += [
+            attempt(os.pwrite, file, b"tail", 0),
+            fcntl.fcntl(file, fcntl.F_GETFL) & os.O_DIRECT,
+        ]
     return results
 
 
 def closes_that_drop_locks():
     def is_free(path):
         if os.fork() == 0:
-            os._exit(attempt(fcntl.lockf, os.open(path, os.O_RDWR), fcntl.LOCK_EX | fcntl.LOCK_NB) is None)
+            os._exit(
+                attempt(fcntl.lockf, os.open(path, os.O_RDWR), fcntl.LOCK_EX | fcntl.LOCK_NB)
+                is None
+            )
         return os.wait()[1] != 0
 
     results = []
-    for close in (str, os.close, lambda one: os.dup2(0, one), lambda one: os.closerange(one, one + 1)):
+    for close in (
+        str,
+        os.close,
+        lambda one: os.dup2(0, one),
+        lambda one: os.closerange(one, one + 1),
+    ):
         fcntl.lockf(os.open("locked", os.O_RDWR | os.O_CREAT), fcntl.LOCK_EX)
         close(os.open("locked", os.O_RDWR))
         results.append(is_free("locked"))
@@ -105,7 +116,11 @@ def nothing_unsent():
 def pipe_sizes():
     writer = os.pipe2(os.O_NONBLOCK)[1]
     sizes = [fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, size) for size in (1, 100_000)]
-    return sizes, os.write(writer, bytes(200_000)), attempt(fcntl.fcntl, writer, fcntl.F_SETPIPE_SZ, 1)
+    return (
+        sizes,
+        os.write(writer, bytes(200_000)),
+        attempt(fcntl.fcntl, writer, fcntl.F_SETPIPE_SZ, 1),
+    )
 
 
 def free_space():
@@ -119,7 +134,12 @@ def free_space():
 
 def hints():
     near, results = connection()[0], []
-    options = [(TCP, socket.TCP_NODELAY), (TCP, socket.TCP_CORK), (IP, socket.IP_TTL), (SOL, socket.SO_PRIORITY)]
+    options = [
+        (TCP, socket.TCP_NODELAY),
+        (TCP, socket.TCP_CORK),
+        (IP, socket.IP_TTL),
+        (SOL, socket.SO_PRIORITY),
+    ]
     for option in [*options, (SOL, socket.SO_BROADCAST), (TCP, socket.TCP_SYNCNT)]:
         results += [near.getsockopt(*option), near.setsockopt(*option, 1), near.getsockopt(*option)]
     near.setsockopt(SOL, socket.SO_RCVBUF, 50_000)

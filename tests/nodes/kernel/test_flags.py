@@ -15,9 +15,13 @@ from conftest import HERE
 def on_both(folder, name):
     """Returns the lines on Linux, and what play() does for a node that fails after the probe."""
     shutil.copy(HERE / "kernel/flag_probes.py", folder)
-    real = subprocess.run(["/usr/bin/python3", "flag_probes.py", name], cwd=folder, text=True, capture_output=True)
+    real = subprocess.run(
+        ["/usr/bin/python3", "flag_probes.py", name], cwd=folder, text=True, capture_output=True
+    )
     assert not real.stderr
-    option = cluster(folder, ["python3", "-S", "/project/flag_probes.py", name], {"ready": {"line": "never"}})
+    option = cluster(
+        folder, ["python3", "-S", "/project/flag_probes.py", name], {"ready": {"line": "never"}}
+    )
     return real.stdout.splitlines(), *play(folder, option, {"run": "3s"})
 
 
@@ -59,7 +63,9 @@ time.sleep(99)"""
     assert lines == ["-1", "0 -1 0 0", "-1 -1 0 0", "msync 0"], said
 
 
-@pytest.mark.parametrize(("sizes", "code"), [("ftruncate(file, 8192)", 1), ("posix_fallocate(file, 0, 8192)", 0)])
+@pytest.mark.parametrize(
+    ("sizes", "code"), [("ftruncate(file, 8192)", 1), ("posix_fallocate(file, 0, 8192)", 0)]
+)
 def test_a_store_into_a_hole_on_a_full_disk_raises_sigbus(tmp_path, sizes, code):
     body = f"""int file = open("table", O_RDWR | O_CREAT, 0600); {sizes};
         char* table = mmap(0, 8192, PROT_WRITE, MAP_SHARED, file, 0);
