@@ -1,4 +1,4 @@
-"""Uses one flag, request or option of the manual pages, and prints the result:   flag_probes.py NAME"""
+"""Uses a flag, request or option of the manual pages, and prints the result: flag_probes.py NAME"""
 
 import ctypes
 import errno
