@@ -11,6 +11,7 @@
 #include "stampede/hunt/runs/hunt.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/readable.h"
+#include "stampede/replay/same_finding.h"
 
 namespace stampede {
 namespace {

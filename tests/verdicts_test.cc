@@ -14,6 +14,7 @@
 #include "stampede/invariants/key_value_history.h"
 #include "stampede/replay/driver/typed_protocol_driver.h"
 #include "stampede/replay/process/runner.h"
+#include "stampede/sim/engine/checked_run.h"
 #include "tests/command.h"
 #include "tests/ledger.h"
 #include "tests/paths.h"
