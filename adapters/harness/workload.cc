@@ -34,6 +34,11 @@ std::int64_t PickRecent(std::uint64_t draw, const std::vector<std::int64_t>& rec
   return recent[Below(SubKey(draw, "recent"), recent.size())];
 }
 
+// The last digits name the client: 42 is of the fourth operation of c2.
+std::int64_t UniqueValue(std::uint16_t clients, std::uint16_t client, std::uint64_t number) {
+  return static_cast<std::int64_t>(number * (clients <= 10 ? 10 : 1000) + client);
+}
+
 TxnStep::Type WriteOf(WorkloadKind workload) {
   return workload == WorkloadKind::kTxnListAppend ? TxnStep::Type::kAppend : TxnStep::Type::kWrite;
 }
@@ -140,10 +145,7 @@ Operation DrawOperationOf(WorkloadKind workload, OperationType type, std::uint64
                           std::uint16_t clients, std::uint16_t client, std::uint64_t index) {
   using enum OperationType;
   const std::uint64_t own = Draw(SubKey(salt, "operation"), client);
-  // The last digits name the client: 42 is of the fourth operation of c2.
-  const auto value_of = [&](std::uint64_t number) {
-    return static_cast<std::int64_t>(number * (clients <= 10 ? 10 : 1000) + client);
-  };
+  const auto value_of = [&](std::uint64_t number) { return UniqueValue(clients, client, number); };
   const auto key_of = [&](std::uint64_t number) {
     const std::uint64_t keys = 1 + Below(SubKey(salt, "keys"), kDrawnKeys.size());
     return std::string(kDrawnKeys[Below(Draw(SubKey(own, "key"), number), keys)]);
@@ -201,6 +203,20 @@ Operation DrawOperationOf(WorkloadKind workload, std::uint64_t salt, std::uint16
   if (types.empty()) return {};
   const std::uint64_t draw = Draw(Draw(SubKey(salt, "type"), client), index);
   return DrawOperationOf(workload, types[Below(draw, types.size())], salt, clients, client, index);
+}
+
+Operation WithValuesOf(Operation operation, std::uint16_t clients, std::uint16_t client,
+                       std::uint64_t index) {
+  for (auto* const written :
+       {&operation.value, &operation.to, &operation.element, &operation.message, &operation.msg}) {
+    if (written->has_value()) *written = UniqueValue(clients, client, index);
+  }
+  if (!operation.txn.has_value()) return operation;
+  std::uint64_t number = 100 * index;
+  for (TxnStep& step : *operation.txn) {
+    if (!step.reads()) step.value = UniqueValue(clients, client, ++number);
+  }
+  return operation;
 }
 
 absl::Status CheckFields(WorkloadKind workload, const Operation& operation) {

@@ -197,6 +197,10 @@ bool HasItsForm(WorkloadKind workload, const Operation& operation, const Result&
 
 // --- Aiming --------------------------------------------------------------------------------------
 
+// The operation, but with the values that the client's index-th would write.
+Operation WithValuesOf(Operation operation, std::uint16_t clients, std::uint16_t client,
+                       std::uint64_t index);
+
 // Makes operations conflict. It points them at the keys, values, offsets and tokens that any client
 // has lately read or written. It also chooses the values that they write, and makes the operations
 // of the exam.
@@ -243,8 +247,9 @@ class Aim {
 template <class P>
 class AimOf {
  public:
-  void Start(const auto& /*cluster*/, std::uint64_t key, bool aims) {
+  void Start(const auto& cluster, std::uint64_t key, bool aims) {
     aim_.Start(P::Harness().kind, key, aims);
+    clients_ = cluster.clients;
     aims_ = aims;
   }
   void Configure(const AimOptions& options) { aim_.Configure(P::Harness(), options); }
@@ -255,6 +260,10 @@ class AimOf {
   void Point(std::uint16_t client, std::uint64_t index, Operation& operation) {
     aim_.Point(client, index, operation);
   }
+  Operation Renew(const Operation& given_up, std::uint16_t client, std::uint64_t index,
+                  std::uint64_t /*candidate*/) const {
+    return WithValuesOf(given_up, clients_, client, index);
+  }
   template <class Whole>
   void Learn(std::uint16_t client, const Input<Whole>& input, const Effects<Whole>& effects) {
     if (const auto* invoke = std::get_if<Invoke<Whole>>(&input.event))
@@ -264,9 +273,13 @@ class AimOf {
     }
   }
 
+ protected:
+  std::uint16_t clients() const { return clients_; }
+
  private:
   Aim aim_;
   bool aims_ = false;
+  std::uint16_t clients_ = 0;
 };
 
 }  // namespace stampede::harness

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "stampede/core/effects.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/hash.h"
@@ -68,7 +69,9 @@ class Workload : public AnyWorkload {
         DrawAsRequested(client, kind == InvokeDrawn::Kind::kRead, operation);
     }
     if constexpr (kAims) {
-      if (!IsFromScript(client, invoked(client)) && !IsQuestion(client, invoked(client)))
+      const bool is_drawn =
+          kRenews ? invoked(client) > enqueued(client) : !IsFromScript(client, invoked(client));
+      if (is_drawn && !IsQuestion(client, invoked(client)))
         aim_.Point(client, invoked(client), operation);
       if constexpr (kRedraws) {
         if (IsFromScript(client, invoked(client))) aim_.Redraw(client, operation);
@@ -82,7 +85,7 @@ class Workload : public AnyWorkload {
   OperationOf<P> NextRetry(std::uint16_t client) {
     const std::uint64_t index = enqueued(client) + 1;
     OperationOf<P> operation = DrawRetry(scripts_[ScriptAt(client, index - 1)], client, index);
-    if constexpr (kAims) aim_.Point(client, index, operation);
+    if constexpr (kAims && !kRenews) aim_.Point(client, index, operation);
     return operation;
   }
   // See AnyNodes.
@@ -120,6 +123,8 @@ class Workload : public AnyWorkload {
   static constexpr bool kAims = !std::is_same_v<Aim, internal::NoAim>;
   // The Aim can build a scripted operation anew, from the answers of this run.
   static constexpr bool kRedraws = requires { &Aim::Redraw; };
+  // The Aim can give an operation new values, and keep all else.
+  static constexpr bool kRenews = requires { &Aim::Renew; };
   static constexpr bool kExamines = internal::kExamines<P>;
   static constexpr bool kTellsReads = internal::has::ReadsOnly<P>;
 
@@ -188,42 +193,64 @@ class Workload : public AnyWorkload {
   // script may be a shrunk recording of such retries.
   [[gnu::cold]] OperationOf<P> DrawRetry(const OperationOf<P>& given_up, std::uint16_t client,
                                          std::uint64_t index) const {
-    if (!(kDrawsOperations<P> || kHasOperationKinds<P>) || ReadsOnly(given_up)) return given_up;
+    if (ReadsOnly(given_up)) return given_up;
     index += 10'000 * (2 + Fingerprint(given_up) % 64);
-    OperationOf<P> operation = DrawNearest(Show(given_up), false, client, index, {}, &given_up);
-    if constexpr (kExamines && requires { operation.key.has_value(); }) {
-      if (operation.key.has_value() && given_up.key.has_value()) operation.key = given_up.key;
+    if constexpr (kRenews) {
+      return Nearest(Show(given_up),
+                     [&](std::uint64_t i) {
+                       return std::optional(aim_.Renew(given_up, client, index, i));
+                     })
+          .value();
+    } else if constexpr (kDrawsOperations<P> || kHasOperationKinds<P>) {
+      return Nearest(Show(given_up),
+                     [&](std::uint64_t i) {
+                       OperationOf<P> drawn =
+                           DrawWith(Mix(salt(), i), client, index, CandidateKind(client, index, i));
+                       return ReadsOnly(drawn) ? std::nullopt : std::optional(std::move(drawn));
+                     })
+          .value_or(given_up);
+    } else {
+      return given_up;
     }
-    return operation;
+  }
+
+  // Of some candidates, the first whose text is most like `like`. `draw` may leave one out.
+  static std::optional<OperationOf<P>> Nearest(
+      const std::string& like,
+      absl::FunctionRef<std::optional<OperationOf<P>>(std::uint64_t)> draw) {
+    constexpr std::uint64_t kDraws = 64;
+    std::optional<OperationOf<P>> best;
+    int most_common = -1;
+    for (std::uint64_t i = 0; i < kDraws; ++i) {
+      std::optional<OperationOf<P>> operation = draw(i);
+      if (!operation.has_value()) continue;
+      if (like.empty()) return operation;
+      if (const int common = CountCommonWords(Show(*operation), like); common > most_common) {
+        most_common = common;
+        best = std::move(operation);
+      }
+    }
+    return best;
   }
 
   // Nobody knows which field of an operation is its key. The draw whose text is most like `like`
   // has the same one, so a shard that answers cannot stand in for one that is stuck. All draws have
-  // the kind of the client's operation `first`, or of `given_up`, if there is one.
+  // the kind of the client's operation `first`, if there is one.
   [[gnu::cold]] OperationOf<P> DrawNearest(const std::string& like, bool reads,
                                            std::uint16_t client, std::uint64_t index,
-                                           std::optional<std::uint64_t> first,
-                                           const OperationOf<P>* given_up = nullptr) const {
-    constexpr std::uint64_t kDraws = 64;
+                                           std::optional<std::uint64_t> first) const {
     const auto draw = [&](std::uint64_t i) {
       // A workload may take a choice for the whole run from its key, such as the only writer. A
       // write under another key would break that, unless it repeats one of this client.
-      const bool keeps_key = i == 0 || (!reads && !first.has_value() && given_up == nullptr);
+      const bool keeps_key = i == 0 || (!reads && !first.has_value());
       return DrawWith(keeps_key ? salt() : Mix(salt(), i), client, index,
                       first.has_value() ? KindOf(client, *first) : CandidateKind(client, index, i));
     };
-    std::pair<int, std::uint64_t> best = {-1, 0};
-    for (std::uint64_t i = 0; i < kDraws; ++i) {
-      OperationOf<P> operation = draw(i);
-      if (ReadsOnly(operation) != reads) continue;
-      if constexpr (internal::aim_rows::has::AreAlike<Aim, P>) {
-        if (given_up != nullptr && !aim_.AreAlike(operation, *given_up)) continue;
-      }
-      if (like.empty()) return operation;
-      const int common = CountCommonWords(Show(operation), like);
-      if (common > best.first) best = {common, i};
-    }
-    return draw(best.second);
+    auto nearest = Nearest(like, [&](std::uint64_t i) {
+      OperationOf<P> drawn = draw(i);
+      return ReadsOnly(drawn) == reads ? std::optional(std::move(drawn)) : std::nullopt;
+    });
+    return nearest.has_value() ? *std::move(nearest) : draw(0);
   }
   static bool ReadsOnly([[maybe_unused]] const OperationOf<P>& operation) {
     if constexpr (kTellsReads) return P::ReadsOnly(operation);

@@ -85,6 +85,31 @@ def test_the_operation_that_follows_an_abandoned_one_is_new(tmp_path, steps):
     assert stampede("replay", tmp_path / "trace", node=node(tmp_path, QUEUE))[0] == 0
 
 
+STUCK = """import stampede
+
+class Stuck(stampede.Node):
+    def on_request(self, request):
+        if all(key != "hot" for _, key, _ in request["txn"]):
+            self.env.reply(request, [[f, k, [] if f == "r" else v] for f, k, v in request["txn"]])
+
+stampede.serve(Stuck, name="t", workload="txn-list-append", promise="unchecked")
+"""
+
+
+def test_that_operation_keeps_its_keys(tmp_path):
+    append = {"invoke": {"type": "txn", "txn": [["append", "hot", 1]]}}
+    code, said = stampede("run", scenario(tmp_path, append), node=node(tmp_path, STUCK))
+    assert code == 1 and "progress" in said, said
+
+
+def test_traces_do_not_differ_in_the_order_of_keys(tmp_path):
+    for name, first in ("a", 0), ("b", 5):
+        source = REPORTS.replace("VALUE", "1").replace("count()", f"count({first})")
+        stampede("run", scenario(tmp_path, {"run": "1s"}), "--trace", tmp_path / name, node=node(tmp_path, source))
+    code, said = stampede("diff", tmp_path / "a", tmp_path / "b")
+    assert code == 0, said
+
+
 @pytest.mark.parametrize(("value", "code"), [("1", 0), ("turn", 3)])
 def test_only_content_counts_as_nondeterminism_and_its_field_is_named(tmp_path, value, code):
     found, said = hunt(
