@@ -55,7 +55,9 @@ absl::StatusOr<std::shared_ptr<const Expanded>> Expander::Expand(const Json& jso
       Mix(Fingerprint(key) + static_cast<std::uint64_t>(value->kind), Fingerprint(value->text));
   value->bytes = key.size() + value->text.size() + 1;
   for (const auto& part : value->parts) {
-    value->hash = Mix(value->hash, part->hash);
+    // The order of an object's keys does not count.
+    value->hash = value->kind == Expanded::Kind::kObject ? value->hash + Mix(0, part->hash)
+                                                         : Mix(value->hash, part->hash);
     value->bytes += part->bytes;
     value->depth = std::max(value->depth, part->depth + 1);
   }
