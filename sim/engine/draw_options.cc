@@ -408,6 +408,10 @@ void DrawOptions(std::uint64_t seed, const AnyHuntSettings& settings, AnyOptions
       Chance(Draw(key, 24), kMillion / 3))
     run.idle_faults = std::min(options.Timeout() * LogBetween(Draw(key, 25), 1, 15), kMaxInterval);
   if (load != nullptr) TakeLoad(*load, settings, options);
+  // With timers of hours, nearly all windows of the usual length would pass without a step.
+  if (options.Timeout() > Seconds(10))
+    run.window = std::max(run.window,
+                          Duration(std::min(options.Timeout(), kMaxInterval).microseconds() / 100));
 }
 
 SwarmShape ShapeOf(const AnyOptions& options, bool beyond_fault_model) {
