@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/kernel/calls/buffers.h"
 #include "stampede/kernel/calls/call_table.h"
-#include "stampede/kernel/disk/open_file.h"
 #include "stampede/kernel/net/pipe.h"
 #include "stampede/kernel/process.h"
 
@@ -185,8 +184,9 @@ Result DuplicateTo(Process& process, int number, int to) {
 // Only files have direct I/O. On a pipe the flag asks for packets.
 Result SetFlags(Process& process, Description& description, int flags) {
   constexpr int kChangeable = O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME;
-  if (const auto* const file = dynamic_cast<OpenFile*>(&description);
-      (flags & O_DIRECT) != 0 && (file == nullptr || file->is_folder()))
+  struct stat status = {};
+  description.Stat(status);
+  if ((flags & O_DIRECT) != 0 && !S_ISREG(status.st_mode))
     return dynamic_cast<PipeEnd*>(&description) != nullptr
                ? process.Refuse("O_DIRECT on a pipe", EINVAL)
                : -EINVAL;

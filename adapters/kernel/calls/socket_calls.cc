@@ -55,6 +55,8 @@ Result NewSocket(Process& process, int family, int type, int protocol,
     return process.Refuse("sockets of the family " + std::to_string(family), EAFNOSUPPORT);
   } else if (type != SOCK_STREAM && type != SOCK_DGRAM) {
     return process.Refuse("sockets of the type " + std::to_string(type), ESOCKTNOSUPPORT);
+  } else if (protocol == IPPROTO_MPTCP) {
+    return -EPROTONOSUPPORT;  // many kernels lack it, and Go asks for it in every Listen
   } else if (protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) {
     return process.Refuse("sockets of the protocol " + std::to_string(protocol), EPROTONOSUPPORT);
   } else if (type == SOCK_DGRAM) {
@@ -202,7 +204,7 @@ Result SetOption(Process& process, int number, int level, int name, const char* 
 }
 Result GetOption(Process& process, int number, int level, int name, char* value, socklen_t* size) {
   return WithSocket(process, number, [&](Socket& socket) -> Result {
-    const std::string bytes = GetSocketOption(process, socket, level, name);
+    const std::string bytes = GetSocketOption(process, socket, level, name, *size);
     std::memset(value, 0, *size);
     *size = static_cast<socklen_t>(bytes.copy(value, *size));
     return 0;

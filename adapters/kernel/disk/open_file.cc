@@ -152,8 +152,8 @@ std::int64_t OpenFile::size() const {
 
 Result OpenFile::ReadAt(std::int64_t offset, std::span<char> bytes) {
   if (is_folder()) return -EISDIR;
-  if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (offset >= size() || bytes.empty()) return 0;
+  if (!IsAligned(flags, offset, bytes.size())) return -EINVAL;
   if (process_.volume().faults().read_errors && partition_ != Partition::kSharedMemory) {
     ReportHitInStep(FaultHit::kReadError);
     return Struck(process_, "read", inode_, EIO);

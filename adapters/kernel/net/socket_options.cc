@@ -104,20 +104,25 @@ Result SetSocketOption(Process& process, Socket& socket, int level, int name,
   if (level == IPPROTO_TCP && !IsValidForTcp(name, value)) return -EINVAL;
   if (level == SOL_SOCKET && name == SO_ZEROCOPY) return process.Refuse("SO_ZEROCOPY", EOPNOTSUPP);
   if (level == SOL_SOCKET && (name == SO_SNDBUFFORCE || name == SO_RCVBUFFORCE)) return -EPERM;
-  // Zeros turn an option off.
-  if (FindOption(level, name) == nullptr && value.find_first_not_of('\0') != std::string_view::npos)
+  const bool stamps = level == SOL_SOCKET && (name == SO_TIMESTAMP || name == SO_TIMESTAMPNS);
+  const bool is_udp = socket.family() == AF_INET && socket.type == SOCK_DGRAM;
+  // A local datagram may be as large as its sender's buffer.
+  const bool limits_size = level == SOL_SOCKET && name == SO_SNDBUF && socket.family() == AF_UNIX &&
+                           socket.type != SOCK_STREAM;
+  if (FindOption(level, name) == nullptr || (stamps && !is_udp) || limits_size)
     IgnoreOption(process, level, name);
   socket.options[{level, name}] = value;
   socket.OnOption();
   return 0;
 }
 
-std::string GetSocketOption(Process& process, Socket& socket, int level, int name) {
+std::string GetSocketOption(Process& process, Socket& socket, int level, int name,
+                            std::size_t room) {
   if (std::string fact = level == SOL_SOCKET ? Describe(socket, name) : ""; !fact.empty())
     return fact;
   if (const auto* const stream = dynamic_cast<StreamSocket*>(&socket);
       stream != nullptr && level == IPPROTO_TCP && name == TCP_INFO) {
-    process.Ignore("with TCP_INFO, beyond the state");
+    if (room > sizeof(tcp_info::tcpi_state)) process.Ignore("with TCP_INFO, beyond the state");
     tcp_info info{};
     info.tcpi_state = stream->TcpState();
     return BytesOfOption(info);

@@ -2,6 +2,7 @@
 #ifndef STAMPEDE_KERNEL_NET_SOCKET_OPTIONS_H_
 #define STAMPEDE_KERNEL_NET_SOCKET_OPTIONS_H_
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -12,7 +13,8 @@ namespace stampede::kernel {
 // Both tell the process of an option that is not simulated, and then treat it as a stored value.
 Result SetSocketOption(Process& process, Socket& socket, int level, int name,
                        std::string_view value);
-std::string GetSocketOption(Process& process, Socket& socket, int level, int name);
+std::string GetSocketOption(Process& process, Socket& socket, int level, int name,
+                            std::size_t room);
 
 }  // namespace stampede::kernel
 

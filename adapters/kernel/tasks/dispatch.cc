@@ -60,7 +60,7 @@ class Copies {
     if (file == nullptr || (file->flags & O_DIRECT) == 0 || call_.arguments[0].kind != kValue)
       return false;
     const auto is_misaligned = [](Address at, std::uint64_t size) {
-      return size > 0 && (at | size) % hosted::internal::kSectorSize != 0;
+      return size > 0 && at % hosted::internal::kSectorSize != 0;
     };
     if (kind == kArrayIn || kind == kArrayOut) return is_misaligned(AddressAt(1), local_[1].size());
     return std::ranges::any_of(parts_, [&](const iovec& part) {

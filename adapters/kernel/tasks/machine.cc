@@ -200,14 +200,12 @@ void Machine::Resume() {
   if (report_.has_begun()) EndAtReport();
   if (end_.has_value()) return;
   LookForMissedSigio();
-  const std::uint64_t changes_before_signals = changes_;
-  PunishStoresWithoutRoom();
 
   std::optional<LocalTime> first;
   const auto note = [&first](std::optional<LocalTime> at) {
     if (at.has_value()) first = std::min(first.value_or(*at), *at);
   };
-  if (calls_left_ <= 0 || changes_ != changes_before_signals) note(env().Now() + Microseconds(1));
+  if (calls_left_ <= 0) note(env().Now() + Microseconds(1));
   for (const auto& one : threads_) note(one->deadline);
   for (const auto& one : tasks_) {
     for (const auto& [number, timer] : one->timers) note(timer.at);
@@ -468,6 +466,7 @@ void Machine::MakeCall() {
   const int third = static_cast<int>(self.arguments[2]);
   if (self.number == SYS_splice && IsOpen(third)) self.also_used = descriptor(third).description;
   if (!is_loading_ && !task().program.certificates.empty()) NoteFutureCertificates();
+  if (volume().faults().full && !task().program.mapped_files.empty()) DieOfStoreWithoutRoom();
   if (OutlastsAKill(self)) shared_mappings_.WriteAllBack();
   if (self.number == SYS_write && task().program.has_sanitizer) WatchForReport();
   Result result = Dispatch(*this);

@@ -200,7 +200,7 @@ class Machine final : public Process {
   // signals.cc
   siginfo_t* QueuedBy(Task& owner, int timer) const;
   void Fault(const Trap& trap);
-  void PunishStoresWithoutRoom();
+  void DieOfStoreWithoutRoom();
   void LookForMissedSigio();
   // `restarts`: the thread's call was interrupted, and SA_RESTART would repeat it.
   void DeliverSignals(bool restarts);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <unistd.h>
+#include <utility>
 
 #include "stampede/core/process/check.h"
 #include "stampede/core/process/fault_hits.h"
@@ -60,14 +61,6 @@ void SharedMappings::AddChangedSectors(std::uint64_t inode, int file,
     for (std::size_t i = 0; i < before.size(); i += kSector) {
       const std::string_view sector = std::string_view(now).substr(i, kSector);
       if (sector == std::string_view(before).substr(i, kSector)) continue;
-      if (volume_.faults().full &&
-          !volume_.image().contents.at(inode).HasRoom(begin + i, begin + i + 1)) {
-        stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
-        if (without_room_.insert(inode).second)
-          volume_.TellFailure("a store into the mapping", inode, "the disk is full");
-        Follow(inode, at + static_cast<off_t>(i), std::string_view(before).substr(i, kSector));
-        continue;
-      }
       changes.push_back({hosted::internal::Change::Kind::kWrite, inode, begin + i,
                          hosted::Bytes(std::string(sector))});
     }
@@ -97,6 +90,29 @@ void SharedMappings::WriteAllBack() {
     volume_.Note(change);
   }
   volume_.Write(changes.back().inode, changes.back().offset, changes.back().data.view());
+}
+
+bool SharedMappings::UndoStoresWithoutRoom() {
+  constexpr std::size_t kBlock = hosted::internal::Content::kBlockSize;
+  bool has_undone = false;
+  for (const auto& [inode, mapping] : mappings_) {
+    const hosted::internal::Content& content = volume_.image().contents.at(inode);
+    if (!mapping.is_written || content.HasRoom(0, content.size())) continue;
+    const int file = mapping.file->number();
+    for (off_t at = lseek(file, 0, SEEK_DATA); at >= 0;
+         at = lseek(file, at + off_t{kBlock}, SEEK_DATA)) {
+      const auto begin = static_cast<std::uint64_t>(at);
+      if (content.HasRoom(begin, begin + 1)) continue;
+      const std::string before = content.Read(begin, kBlock);
+      std::string now(before.size(), 0);
+      if (pread(file, now.data(), now.size(), at) != std::ssize(now) || now == before) continue;
+      Follow(inode, at, before);
+      if (std::exchange(has_undone, true)) continue;
+      stampede::internal::ReportHitInStep(stampede::internal::FaultHit::kFullDisk);
+      volume_.TellFailure("a store into the mapping", inode, "the disk is full");
+    }
+  }
+  return has_undone;
 }
 
 void SharedMappings::WriteBack(std::uint64_t inode) {

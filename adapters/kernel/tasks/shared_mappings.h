@@ -5,9 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "stampede/kernel/process.h"
@@ -29,8 +27,8 @@ class SharedMappings {
   void WriteAllBack();
   // The same, if programs can change this file in memory.
   void WriteBack(std::uint64_t inode);
-  // The files in which a program has stored into a hole while the disk was full.
-  std::set<std::uint64_t> TakeFilesWithoutRoom() { return std::exchange(without_room_, {}); }
+  // For a full disk: removes what programs have stored into holes. Returns whether they had.
+  bool UndoStoresWithoutRoom();
 
  private:
   struct Mapping {
@@ -44,7 +42,6 @@ class SharedMappings {
   Process& process_;
   hosted::internal::Volume& volume_;
   std::map<std::uint64_t, Mapping> mappings_;  // by inode
-  std::set<std::uint64_t> without_room_;
 };
 
 }  // namespace stampede::kernel

@@ -57,7 +57,8 @@ void Machine::Signal(Task& target, Thread* to, const siginfo_t& info) {
   if (target.has_ended()) return;
   if (signal == SIGKILL) return EndTask(target, SIGKILL);
   if (signal == SIGSTOP ||
-      (signal == SIGTSTP && target.program.actions[SIGTSTP].handler == Action::kDefault))
+      ((signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU) &&
+       target.program.actions[static_cast<std::size_t>(signal)].handler == Action::kDefault))
     NoteLack("kill", "signals that stop a process", 0);
   const auto takes = [signal](const Thread& one) {
     return (one.context.blocked & SignalBit(signal)) == 0;
@@ -155,27 +156,16 @@ void Machine::Fault(const Trap& trap) {
   info.si_addr = reinterpret_cast<void*>(trap.address);  // NOLINT(performance-no-int-to-ptr)
 }
 
-// Linux raises SIGBUS at the store, which is noticed here only afterwards. A process that dies of
-// it is simulated well enough. A handler might have recovered from the real signal.
-void Machine::PunishStoresWithoutRoom() {
-  for (const std::uint64_t inode : shared_mappings_.TakeFilesWithoutRoom()) {
-    const auto maps_it = [inode](const auto& one) {
-      return !one->has_ended &&
-             std::ranges::count(one->task->program.mapped_files, inode, &MappedFile::inode) > 0;
-    };
-    const auto found = std::ranges::find_if(threads_, maps_it);
-    if (found == threads_.end()) continue;
-    Thread& thread = **found;
-    Action& action = thread.task->program.actions[SIGBUS];
-    if (action.handler != Action::kDefault && action.handler != Action::kIgnores)
-      NoteLack("mmap", "handlers of SIGBUS for a mapped file on a full disk", 0);
-    action = {};
-    thread.context.blocked &= ~SignalBit(SIGBUS);
-    siginfo_t info{};
-    info.si_signo = SIGBUS;
-    info.si_code = BUS_ADRERR;
-    Signal(*thread.task, &thread, info);
-  }
+// Linux raises SIGBUS at the store. Here it comes before the thread's next call, so nothing that
+// the thread did since has left its process. A handler might have recovered from the real signal.
+void Machine::DieOfStoreWithoutRoom() {
+  if (!shared_mappings_.UndoStoresWithoutRoom()) return;
+  const Action old = std::exchange(task().program.actions[SIGBUS], {});
+  if (old.handler != Action::kDefault && old.handler != Action::kIgnores)
+    NoteLack("mmap", "handlers of SIGBUS for a mapped file on a full disk", 0);
+  Fault({SIGBUS, BUS_ADRERR, 0});
+  thread_->context.blocked = ~SignalBit(SIGBUS);
+  DeliverSignals(/*restarts=*/false);
 }
 
 void Machine::DeliverSignals(bool restarts) {
@@ -204,6 +194,9 @@ void Machine::DeliverSignals(bool restarts) {
              Backtrace(task(), self.general(REG_RIP), self.general(REG_RSP), self.general(REG_RBP)))
           env().Log("{}", Tagged(LineKind::kStackFrame, frame));
       }
+      if (const auto stack = own().limits.find(RLIMIT_STACK);
+          cause == SIGSEGV && stack != own().limits.end() && stack->second.rlim_cur > kStackSize)
+        NoteLack("prlimit64", "a main stack above the usual limit", 0);
       if (task().id != id) JudgeEndOfChild(cause, *info);
       EndTask(task(), cause);
     }

@@ -105,7 +105,13 @@ def test_that_operation_keeps_its_keys(tmp_path):
 def test_traces_do_not_differ_in_the_order_of_keys(tmp_path):
     for name, first in ("a", 0), ("b", 5):
         source = REPORTS.replace("VALUE", "1").replace("count()", f"count({first})")
-        stampede("run", scenario(tmp_path, {"run": "1s"}), "--trace", tmp_path / name, node=node(tmp_path, source))
+        stampede(
+            "run",
+            scenario(tmp_path, {"run": "1s"}),
+            "--trace",
+            tmp_path / name,
+            node=node(tmp_path, source),
+        )
     code, said = stampede("diff", tmp_path / "a", tmp_path / "b")
     assert code == 0, said
 

@@ -151,6 +151,20 @@ def limits_that_are_read_back():
     return resource.getrlimit(resource.RLIMIT_CORE)
 
 
+def limit_of_a_child():
+    if (child := os.fork()) == 0:
+        signal.pause()
+    resource.prlimit(child, resource.RLIMIT_NOFILE, (3, 3))
+    return resource.prlimit(child, resource.RLIMIT_NOFILE), new_file() > 3, os.kill(child, 9)
+
+
+def remove_shared_pages():
+    memory = mmap.mmap(-1, 4096)
+    memory[0] = 1
+    memory.madvise(mmap.MADV_REMOVE)
+    return memory[0], connection()[0].getsockopt(TCP, socket.TCP_INFO, 1)
+
+
 def no_terminal():
     requests = termios.TCGETS, termios.TIOCGWINSZ, termios.TIOCSCTTY
     return [attempt(fcntl.ioctl, new_file(), request, bytes(64)) for request in requests]
@@ -158,6 +172,7 @@ def no_terminal():
 
 SIMULATED = [direct_io, closes_that_drop_locks, peek_at_all, more_of_a_datagram, nothing_unsent]
 SIMULATED += [pipe_sizes, free_space, hints, limits_that_are_read_back, no_terminal]
+SIMULATED += [limit_of_a_child, remove_shared_pages]
 
 
 # --- Linux has these, and the simulated kernel must say that it does not.
@@ -224,6 +239,7 @@ ANNOUNCED = {
     "ioctl with the request 0x8905": lambda: ask(connection()[0], 0x8905),
     "ioctl with the request 0x80086601": lambda: fcntl.ioctl(new_file(), 0x80086601, bytes(8)),
     "with the resource 1": lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 30, -1)),
+    "setsockopt with the option 42 of level 1": lambda: datagrams()[0].setsockopt(SOL, 42, 0),
     "on processor time": lambda: signal.setitimer(signal.ITIMER_VIRTUAL, 99),
 }
 

@@ -69,7 +69,7 @@ time.sleep(99)"""
 def test_a_store_into_a_hole_on_a_full_disk_raises_sigbus(tmp_path, sizes, code):
     body = f"""int file = open("table", O_RDWR | O_CREAT, 0600); {sizes};
         char* table = mmap(0, 8192, PROT_WRITE, MAP_SHARED, file, 0);
-        sleep(1); table[5000] = 1;"""
+        sleep(1); table[5000] = 1; puts("stored");"""
     steps = {"at": "0.5s", "full-disk": "r0", "for": "1s"}, {"run": "2s"}
-    found, said, _ = play(tmp_path, compiled(tmp_path, body), *steps)
-    assert found == code and ("SIGBUS" in said) == bool(code), said
+    found, said, lines = play(tmp_path, compiled(tmp_path, body), *steps)
+    assert found == code and ("SIGBUS" in said) == bool(code) == (not lines), said

@@ -157,8 +157,10 @@ Result SyncMapped(Machine& machine, Address at, std::uint64_t size, int flags) {
 }
 
 // The stub takes all other advice.
-Result Advise(Machine& machine) {
-  return machine.Refuse("madvise with MADV_REMOVE", EOPNOTSUPP);
+Result Advise(Machine& machine, std::int64_t at, std::int64_t size) {
+  if (machine.task().FileAt(static_cast<Address>(at)) != 0)
+    return machine.Refuse("madvise with MADV_REMOVE on a file", EOPNOTSUPP);
+  return machine.guest().Remap({SYS_madvise, at, size, MADV_REMOVE});
 }
 
 // --- Shared memory of System V: sysvipc(7) -------------------------------------------------------

@@ -225,23 +225,22 @@ Result ControlTask(Machine& machine, int what, Address argument) {
 }
 
 // Only the limit of descriptors acts.
-Result Limit(Machine& machine, int, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
+Result Limit(Machine& machine, int which, int what, Pointer<rlimit> given, Pointer<rlimit> old) {
   if (what < 0 || what >= RLIM_NLIMITS) return -EINVAL;
-  Process::Own& own = machine.own();
+  const auto task = std::ranges::find(machine.tasks(), which, &Task::id);
+  if (which != 0 && task == machine.tasks().end()) return -ESRCH;
+  Process::Own& own = which == 0 ? machine.own() : (*task)->own;
   rlimit before = {what == RLIMIT_STACK ? kStackSize : RLIM_INFINITY, RLIM_INFINITY};
-  if (own.limits.contains(what)) before = own.limits.at(what);
   if (what == RLIMIT_NOFILE)
     before = {static_cast<rlim_t>(own.most_descriptors),
               static_cast<rlim_t>(machine.MostDescriptors())};
+  if (own.limits.contains(what)) before = own.limits.at(what);
   const rlimit wanted = given ? given.Get() : before;
   old.Set(before);
   if (!given) return 0;
   if (wanted.rlim_max > before.rlim_max) return -EPERM;
   if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
-  if (what == RLIMIT_NOFILE) {
-    own.most_descriptors = static_cast<int>(wanted.rlim_cur);
-    return 0;
-  }
+  if (what == RLIMIT_NOFILE) own.most_descriptors = static_cast<int>(wanted.rlim_cur);
   own.limits[what] = wanted;
   const bool is_noticed =
       what == RLIMIT_FSIZE || what == RLIMIT_CPU || what == RLIMIT_AS || what == RLIMIT_DATA;

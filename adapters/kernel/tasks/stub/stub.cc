@@ -126,10 +126,10 @@ bool MakeHere(const Word* call, Word& result) {
     result = Remap(call[1], call[2], call[3], call[4], call[5]);
   } else if (number == SYS_madvise) {  // what MADV_FREE leaves depends on the machine's load
     const bool frees = call[3] == MADV_DONTNEED || call[3] == MADV_FREE;
-    const bool is_of_forks = call[3] == MADV_WIPEONFORK || call[3] == MADV_KEEPONFORK ||
-                             call[3] == MADV_DONTFORK || call[3] == MADV_DOFORK;
-    result =
-        frees || is_of_forks ? Raw(number, call[1], call[2], frees ? MADV_DONTNEED : call[3]) : 0;
+    const bool acts = call[3] == MADV_REMOVE || call[3] == MADV_WIPEONFORK ||
+                      call[3] == MADV_KEEPONFORK || call[3] == MADV_DONTFORK ||
+                      call[3] == MADV_DOFORK;
+    result = frees || acts ? Raw(number, call[1], call[2], frees ? MADV_DONTNEED : call[3]) : 0;
   } else {
     result = Raw(number, call[1], call[2], call[3]);
   }
@@ -190,8 +190,9 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
   const bool is_wanted = call[0] == SYS_mmap ? (call[4] & MAP_TYPE) != MAP_PRIVATE
                                              : channel.traps_remaps && (call[0] == SYS_mprotect ||
                                                                         call[0] == SYS_mremap);
-  const bool changes_file = call[0] == SYS_madvise && call[3] == MADV_REMOVE;
-  if (Word result = 0; signal == SIGSYS && !is_wanted && !changes_file && MakeHere(call, result)) {
+  const bool may_change_file = call[0] == SYS_madvise && call[3] == MADV_REMOVE;
+  if (Word result = 0;
+      signal == SIGSYS && !is_wanted && !may_change_file && MakeHere(call, result)) {
     live[REG_RAX] = result;
     return;
   }
