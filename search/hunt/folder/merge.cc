@@ -118,7 +118,9 @@ absl::Status PutInPlace(const HuntSummary& merged, const std::string& draft,
     if (now.contains(id) || !fs::exists(groups + "/" + id + "/" + kGroupFile, error)) continue;
     if (auto status = internal::RemoveReport(groups + "/" + id); !status.ok()) return status;
   }
-  if (auto status = internal::SyncFolder(groups); !status.ok()) return status;
+  if (fs::exists(groups, error)) {
+    if (auto status = internal::SyncFolder(groups); !status.ok()) return status;
+  }
   for (const char* name : {kFindingsFile, kProgressFile, kMergedFile, kHuntFile}) {
     fs::rename(draft + "/" + name, path + "/" + name, error);
     if (error) {
