@@ -50,7 +50,7 @@ stampede_test(sim_test
   SOURCES
     barrier_test.cc ordered_network_test.cc workload_test.cc world_test.cc adversaries/lasting_faults_test.cc
     adversaries/planned_adversary_test.cc adversaries/strategy_test.cc adversaries/turns/fault_pairs_test.cc
-    byzantine/byzantine_test.cc engine/disk_test.cc engine/parts_test.cc faults/fault_choice_test.cc
+    byzantine/byzantine_test.cc disk_test.cc engine/parts_test.cc faults/fault_choice_test.cc
     faults/struck_test.cc faults/tear_test.cc post_recovery/roll_call_test.cc typed/node_disk_test.cc
     typed/record_size_test.cc
   DEPENDS
