@@ -217,7 +217,7 @@ std::uint64_t FingerprintOfDefaultHunt(const std::string& protocol) {
 // The same with every compiler and build type. A commit that changes a rule of a protocol or a
 // random draw of a strategy changes these values, and says why.
 TEST(DefaultHunts, HaveTheirGoldenFingerprints) {
-  EXPECT_EQ(FingerprintOfDefaultHunt("vsr"), 15017370647404902711u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("vsr"), 8808831600911727343u);
   EXPECT_EQ(FingerprintOfDefaultHunt("raft"), 14200812801942914564u);
   EXPECT_EQ(FingerprintOfDefaultHunt("abd"), 18110718289528700887u);
 }

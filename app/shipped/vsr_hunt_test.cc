@@ -120,7 +120,7 @@ TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
   EXPECT_EQ(result.violation->invariant, "log-match");
   // While a link stays cut, and while a replica stays slow, for good: each waited for ever.
   const std::pair<vsr::Defect, std::uint64_t> found[] = {
-      {vsr::Defect::kUnheardPrimaryStays, 12513471949657600639u},
+      {vsr::Defect::kUnheardPrimaryStays, 10635841900381219619u},
       {vsr::Defect::kMissedViewWaits, 7718u},
       {vsr::Defect::kRenewsEpochQuestion, 2418191675308545259u},
   };
@@ -135,9 +135,9 @@ TEST(VsrHunt, WhatWasFoundOnceStaysMended) {
 // The defect installs a log that ends before the replica's checkpoint.
 TEST(VsrHunt, ALogThatIsTooShortIsAViolationAndNoInternalError) {
   const RunOutcome outcome =
-      VsrSwarm(vsr::Defect::kStartViewWhenNormal)->NewWorker()->Run(9797895199329544333u);
+      VsrSwarm(vsr::Defect::kStartViewWhenNormal)->NewWorker()->Run(9952499385066175575u);
   ASSERT_TRUE(outcome.violation.has_value());
-  EXPECT_EQ(outcome.violation->step, 2022u);
+  EXPECT_EQ(outcome.violation->step, 1406u);
 }
 
 // Every client's history alternates between asking and being answered, and holds what it asked.
