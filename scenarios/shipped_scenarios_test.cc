@@ -222,7 +222,7 @@ TEST(ScenarioReader, SaysWhatIsWrongAndWhere) {
       {R"({"fire": "view"})", "step 1, \"fire\": a timer is written"},
       {R"({"delay": "Prepare r0->r1"})", "step 1: \"by\" is missing", false},
       {R"({"run": "-1ms"})", "step 1, \"run\": expected a span"},
-      {R"({"run": "365001d"})", "step 1, \"run\": expected a span"},
+      {R"({"run": "365001d"})", "step 1, \"run\": expected a span", false},
       {R"({"run": 5})", "step 1, \"run\": expected a span"},
       {R"({"cut": "r0-r1"})", "step 1, \"cut\": a link is written"},
       {R"({"until": "r1 is happy"})", "step 1, \"until\": a replica cannot be 'happy'", false},

@@ -216,7 +216,7 @@ TEST(BenchCommand, AHostileFileIsRefusedBeforeAnythingIsMeasured) {
   };
   for (const Case& test :
        {Case{"", "line 1"}, Case{good.substr(0, good.size() - 9), "line "}, Case{"[]", "an object"},
-        Case{std::string("\0\xff\xfe", 3), "line 1"}, Case{std::string(100'000, '['), "deep"},
+        Case{std::string("\0\xff\xfe", 3), "NUL bytes"}, Case{std::string(100'000, '['), "deep"},
         Case{R"({"format": "stampede-scoreboard", "version": 99})", "/version: expected 1"},
         Case{Kept(Hunts("restarts-empty", {"1e400"})), "kept.json: "},
         Case{Kept(Hunts("restarts-empty", {"-5"})), "/defects/0/hunts/0/events"},

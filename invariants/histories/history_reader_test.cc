@@ -136,7 +136,7 @@ INSTANTIATE_TEST_SUITE_P(
     Any, BrokenHistoryTest,
     testing::Values(BrokenCase{"UnknownFormat", "hello\n",
                                "line 1: " + std::string(kAnyFormat) + "hello'"},
-                    BrokenCase{"ControlCharacters", std::string("\n\0\x01\n", 4),
+                    BrokenCase{"ControlCharacters", "\n\x02\x01\n",
                                "line 2: " + std::string(kAnyFormat) + "\?\?'"}),
     NameOf);
 

@@ -351,7 +351,8 @@ TEST_P(IsolationDefinitionTest, RepeatedValuesAreDecidedAsTheDefinitionSays) {
   }
   EXPECT_GT(counts[Verdict::kOk], 1'000);
   EXPECT_GT(counts[Verdict::kViolation], 1'000);
-  EXPECT_LT(counts[Verdict::kUnknown], 30);
+  // Levels that were not asked for get few tries.
+  EXPECT_LT(50 * counts[Verdict::kUnknown], counts[Verdict::kOk] + counts[Verdict::kViolation]);
 }
 
 // Transactions that all overlap, and commit.

@@ -27,7 +27,8 @@ TEST(CheckedRun, GoesThroughItsPhasesInOrderAndEndsAlikeStepByStep) {
     seen.insert(phases.begin(), phases.end());
     EXPECT_EQ(run->Finish(), BeginSeed(*runs, seed)->Finish()) << seed;
   }
-  EXPECT_EQ(seen.size(), 5U);
+  using enum CheckedRun::Phase;  // only the adapters have a post-recovery check
+  EXPECT_EQ(seen, (std::set{kFaults, kIdle, kRecovery, kEnded}));
 }
 
 }  // namespace
