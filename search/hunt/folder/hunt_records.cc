@@ -252,6 +252,8 @@ RecordedGroup Record(const FindingReport& report) {
 }
 
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b) {
+  // Shrinking that was cut short may have fewer steps, and hundreds of actions.
+  if (a.run == b.run && a.provisional != b.provisional) return b.provisional;
   // A report that was not shrunk is the longest, and one of unknown length comes next.
   const auto key = [](const RecordedGroup& each) {
     return std::tuple(each.actions == 0, each.steps == 0, each.steps, each.actions, each.run);

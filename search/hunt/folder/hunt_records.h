@@ -60,7 +60,8 @@ struct RecordedGroup {
 // The group that has only this report. It lacks `replay_command`, `kinds` and the lists of runs.
 RecordedGroup Record(const FindingReport& report);
 
-// Whether a's report is preferred: it is shorter, or equally short with a lower run number.
+// Whether a's report is preferred: it is shorter, or equally short with a lower run number. Of two
+// reports of one run, the finished one is.
 bool IsShorter(const RecordedGroup& a, const RecordedGroup& b);
 
 // The readable contents of a hunt's folder.
