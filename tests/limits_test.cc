@@ -84,8 +84,15 @@ TEST_F(Limits, OfStepsOfAScenario) {
                                Repeated(R"({"run": "1us"},)", steps - 1) +
                                R"({"run": "1us"}], "expect": "pass"})");
   };
-  Run("run " + scenario(100'000), 0);
-  EXPECT_THAT(Refused("run " + scenario(100'001)), HasSubstr("100000"));
+  Run("run " + scenario(100'001), 0);  // a recording may have any number
+  const auto repeated = [this](std::size_t times) {
+    return Write(
+        "r.json",
+        R"({"version": 3, "protocol": "vsr", "expect": "pass", "steps": [{"run": "1us", "repeat": )" +
+            std::to_string(times) + "}]}");
+  };
+  Run("run " + repeated(100'001), 0);
+  EXPECT_THAT(Refused("run " + repeated(100'002)), HasSubstr("100000"));
 }
 
 TEST_F(Limits, OfReplicasAndClients) {

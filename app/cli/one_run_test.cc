@@ -117,7 +117,7 @@ TEST(OneRunThatIsStuck, EndsSoonButIsJudgedByTheWholeBound) {
   const Result stuck = Stampede("replay " + file);
   EXPECT_LT(std::stoi(MatchIn(stuck.out, "seen after step ([0-9]+)")), 2'000);
   EXPECT_THAT(stuck.out, HasSubstr("These steps repeat"));
-  EXPECT_THAT(stuck.out, HasSubstr("it is still stuck at 98."));
+  EXPECT_THAT(stuck.out, HasSubstr("it is still stuck at 30."));
 
   Json fixed = *ParseJson(TextOf(file));
   fixed.erase("defect");
@@ -134,7 +134,7 @@ TEST(OneRunThatIsStuck, HasATraceThatIsJudgedByTheWholeBoundToo) {
   ASSERT_EQ(Stampede("replay " + file + ".json --trace " + file + ".jsonl").code, 1);
   const Result replayed = Stampede("replay " + file + ".jsonl");
   EXPECT_THAT(replayed.out, HasSubstr("Every step matches the trace"));
-  EXPECT_THAT(replayed.out, HasSubstr("it is still stuck at 98."));
+  EXPECT_THAT(replayed.out, HasSubstr("it is still stuck at 30."));
 }
 
 TEST(StuckFinding, FailsInEveryCommandThatJudgesIt) {

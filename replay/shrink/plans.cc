@@ -53,14 +53,11 @@ constexpr ShrinkPass kPassesOfSteps[] = {
     {ReduceTimed, kOutcomes, 0.6},
     // Holds have become drops by now, and the failure may have simpler causes.
     {ReplaceDropsWithCuts, kInspection, 1},
-
     {FinishWhileItSucceeds, kOutcomes, 0.65},
     {ReduceWithTimes, kInspection, 0.7},
     {ReduceSchedule, kInspection, 0.75},
     {HuntSmall, kInspection, 0.85},
-
     {ChooseForm, kInspection, 0.97},
-
     {MakeReadable, kInspection, 1},
     {AddMargins, kOutcomes, 1},
     {TryEveryRemoval, kOutcomes, 1},

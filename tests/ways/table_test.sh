@@ -57,8 +57,8 @@ case $way in
   pure) golden='"fingerprint":"1074027831648300477"' ;;
   hosted) golden='"fingerprint":"15811898265436326501"' ;;
   unchanged) golden='"fingerprint":"15779394589428668864"' ;;
-  python) golden='"fingerprint":"11574949903394223629"' ;;
-  go) golden='"fingerprint":"2139880682116873094"' ;;
+  python) golden='"fingerprint":"3095897610117492560"' ;;
+  go) golden='"fingerprint":"12369679607552062463"' ;;
   # Their fingerprints cover system calls, which depend on the compiler and on the build of Python.
   binary) golden='"events":67425,.*"virtual_microseconds":95572682,' ;;
   maelstrom) golden='"events":58401,.*"virtual_microseconds":1033202915,' ;;

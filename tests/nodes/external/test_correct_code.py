@@ -167,15 +167,6 @@ def test_a_bound_that_no_run_can_wait_for_is_refused():
     assert code == 2 and "10 years" in said, said
 
 
-def test_only_steps_that_are_not_written_out_have_a_limit(tmp_path):
-    steps = [{"run": "1us"}] * 100_500
-    assert stampede("run", scenario(tmp_path, *steps, protocol="abd", cluster={}))[0] == 0
-    code, said = stampede(
-        "run", scenario(tmp_path, {"repeat": 100_500, "run": "1us"}, protocol="abd")
-    )
-    assert code == 2 and "at most 100000 steps" in said, said
-
-
 @pytest.mark.parametrize(("last", "hint"), [(9, "the violation rests on"), (8, "then in line 8")])
 def test_check_says_when_the_initial_value_changes_the_blamed_line(tmp_path, last, hint):
     operations = [("read", 5), ("write", 8), ("write", 9), ("read", last)]
