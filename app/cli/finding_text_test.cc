@@ -92,15 +92,15 @@ TEST(FindingText, ItsLastStepIsTheOneThatItNames) {
 TEST(FindingText, OfTheReadmeHasItsValuesAndItsCauseOnOneScreen) {
   const std::string out =
       Stampede("hunt --defect stale-read --replicas 3 --clients 2 --seed 1").out;
-  EXPECT_THAT(out, testing::HasSubstr("c1: get k0 returned \"\", expected \"c0.1\"\n"));
-  EXPECT_THAT(out, testing::ContainsRegex("! +[0-9]+ r1 +view timer, early"));
+  EXPECT_THAT(out, testing::HasSubstr("c1: get k1 returned \"\", expected \"c0.1\"\n"));
+  EXPECT_THAT(out, testing::ContainsRegex("! +[0-9]+ r2 +view timer, early"));
   EXPECT_THAT(out, testing::HasSubstr("-> StartView (r0 never gets it)"));
-  EXPECT_THAT(out, testing::ContainsRegex("r1 +StartViewChange[^\n]*  leader,"));
+  EXPECT_THAT(out, testing::ContainsRegex("r1 +DoViewChange[^\n]*  leader,"));
   // The read that goes wrong changes nothing.
   EXPECT_THAT(out, testing::ContainsRegex("r0 +Request[^\n]* unchanged: leader,"));
   EXPECT_THAT(out, testing::Not(testing::HasSubstr("sync done")));
   EXPECT_THAT(out, testing::HasSubstr("Its scenario has 14 actions"));
-  EXPECT_LE(std::ranges::count(PartOf(out, "VIOLATION", "Found by"), '\n'), 42) << out;
+  EXPECT_LE(std::ranges::count(PartOf(out, "VIOLATION", "Found by"), '\n'), 40) << out;
   std::istringstream lines(PartOf(out, "VIOLATION", "Replay it"));
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
   EXPECT_THAT(HuntOfDefect("raft --defect acknowledges-whole-log").out,

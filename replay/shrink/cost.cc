@@ -87,21 +87,21 @@ ScenarioSize SizeOf(const scenario::Scenario& scenario) {
 // A step takes a whole row, and an action only a part of a line.
 std::uint64_t ReadingCost::Total() const {
   constexpr std::uint64_t kStepsOfFullTimeline = 80;
-  return 4 * std::min(lines, kStepsOfFullTimeline) + 3 * size.actions;
+  return 4 * std::min(lines, kStepsOfFullTimeline) + 3 * actions;
 }
 
 // A run that drops most of its messages has more actions than steps.
 ReadingCost CostOfSteps(const scenario::Scenario& scenario, std::uint64_t steps) {
-  const ScenarioSize size = SizeOf(scenario);
-  return {false, std::max(steps, size.actions) + scenario.byzantine.lies.size(), scenario.replicas,
-          size};
+  const std::uint64_t actions = CountActions(scenario);
+  return {false, std::max(steps, actions) + scenario.byzantine.lies.size(), scenario.replicas,
+          actions};
 }
 
 ReadingCost CostOfActions(const scenario::Scenario& scenario, std::uint64_t exam_operations) {
-  const ScenarioSize size = SizeOf(scenario);
+  const std::uint64_t actions = CountActions(scenario);
   return {std::ranges::any_of(scenario.steps, IsPermanentFault),
-          size.actions + exam_operations + scenario.byzantine.lies.size() + scenario.replicas,
-          scenario.replicas, size};
+          actions + exam_operations + scenario.byzantine.lies.size() + scenario.replicas,
+          scenario.replicas, actions};
 }
 
 }  // namespace stampede::internal

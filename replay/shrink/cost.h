@@ -9,8 +9,8 @@
 
 namespace stampede::internal {
 
-// The part of the cost that is known without a run. Reducing lowers it with each change that it
-// accepts, and so terminates.
+// What reducing lowers with each change that it accepts, and so terminates. It needs no run. Only
+// its actions decide between finished results, because readable times and settings come later.
 struct ScenarioSize {
   std::uint64_t actions = 0;
   std::uint64_t items = 0;     // nodes, and the targets and details of faults
@@ -26,7 +26,7 @@ struct ReadingCost {
   bool needs_permanent_fault = false;  // to get stuck; a user may doubt such a finding
   std::uint64_t lines = 0;
   std::uint64_t replicas = 0;
-  ScenarioSize size = {};
+  std::uint64_t actions = 0;
   friend auto operator<=>(const ReadingCost&, const ReadingCost&) = default;
 
   // For the choice between forms of a scenario: its actions and the rows of its timeline together.

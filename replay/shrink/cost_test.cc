@@ -42,7 +42,7 @@ TEST(ReadingCost, OfAStuckRunCountsEachMessageAndTheOperationsOfTheExam) {
   scenario::Scenario listed = WithActions(1);
   listed.steps[0].action = scenario::OnMessages{
       scenario::OnMessages::Verb::kDeliver, std::vector<MessagePattern>(3), {}, {}};
-  EXPECT_EQ(CostOfActions(listed, 0).lines, CostOfActions(WithActions(3), 0).lines);
+  EXPECT_EQ(CostOfActions(listed, 0), CostOfActions(WithActions(3), 0));
   EXPECT_LT(CostOfActions(WithActions(4), 0), CostOfActions(WithActions(2), 6));
   EXPECT_LT(CostOfActions(WithActions(4, 3), 0), CostOfActions(WithActions(3, 7), 0));
 }

@@ -24,14 +24,14 @@ namespace {
 bool HasHopelessSchedule(const Shrinker& shrinker) {
   const ReadingCost& cost = shrinker.cost();
   return shrinker.best().scenario.manual_timers &&
-         ReadingCost{.lines = cost.lines / 2, .size = {cost.size.actions / 2}}.Total() >
+         ReadingCost{.lines = cost.lines / 2, .actions = cost.actions / 2}.Total() >
              shrinker.timed_cost().Total();
 }
 
 // It leaves little to gain: any run with timers that fire by themselves is much longer.
 bool HasShortSchedule(const Shrinker& shrinker) {
   constexpr std::size_t kMaxActions = 30;
-  return shrinker.best().scenario.manual_timers && shrinker.cost().size.actions <= kMaxActions;
+  return shrinker.best().scenario.manual_timers && shrinker.cost().actions <= kMaxActions;
 }
 
 Duration LastTimeOf(const Scenario& scenario) {
@@ -240,7 +240,7 @@ void ReduceWithTimes(Shrinker& shrinker) {
   if (!timed.has_value()) return;
   Shrunk reduced = shrinker.Reduce(*timed);
   // A saved test with names follows edits of the code better, so the times must gain a lot.
-  if (CountActions(reduced.scenario) * 3 <= shrinker.timed_cost().size.actions * 2 ||
+  if (CountActions(reduced.scenario) * 3 <= shrinker.timed_cost().actions * 2 ||
       LastTimeOf(reduced.scenario) * 2 < LastTimeOf(*timed))
     shrinker.Offer(std::move(reduced));
 }
@@ -250,7 +250,7 @@ void ChooseForm(Shrinker& shrinker) {
   // Its names follow edits of the code better than times do, and a few are no burden.
   constexpr std::size_t kFewActions = 6;
   // Whoever starts from a schedule wants one.
-  if (shrinker.cost().size.actions <= kFewActions || shrinker.original().manual_delivery) return;
+  if (shrinker.cost().actions <= kFewActions || shrinker.original().manual_delivery) return;
   const Scenario schedule = shrinker.best().scenario;
   if (shrinker.best_timed().scenario != schedule) shrinker.OfferForm(shrinker.best_timed());
   if (!schedule.manual_delivery || !schedule.manual_timers) return;

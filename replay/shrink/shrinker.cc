@@ -249,8 +249,7 @@ bool Shrinker::Offer(Shrunk candidate) {
 
 void Shrinker::OfferForm(Shrunk candidate) {
   Measured measured = Measure(std::move(candidate));
-  if (measured.cost.size.actions < best_.cost.size.actions &&
-      measured.cost.Total() <= best_.cost.Total() &&
+  if (measured.cost.actions < best_.cost.actions && measured.cost.Total() <= best_.cost.Total() &&
       measured.cost.needs_permanent_fault <= best_.cost.needs_permanent_fault)
     best_ = std::move(measured);
 }

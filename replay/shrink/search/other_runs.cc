@@ -65,8 +65,7 @@ class OtherRuns {
     std::uint64_t patience = std::min(events / 10, events / 1'000 * excess);
     // Timed steps are fragile, so another run is often the only way to fewer of them.
     if (shrinker_.waits() || !shrinker_.best().scenario.manual_timers) {
-      const std::uint64_t actions =
-          std::min(cost.size.actions, shrinker_.timed_cost().size.actions);
+      const std::uint64_t actions = std::min(cost.actions, shrinker_.timed_cost().actions);
       const std::uint64_t too_many = actions - std::min(actions, kFewActions);
       patience = std::max(patience, std::min(events / 3, events / 50 * too_many));
     }
@@ -241,8 +240,7 @@ bool IsConfirmed(const Shrinker& shrinker) {
 
 bool HasStayedLong(const Shrinker& shrinker) {
   constexpr std::uint64_t kManyActions = 30;
-  return std::min(shrinker.cost().size.actions, shrinker.timed_cost().size.actions) >
-             kManyActions &&
+  return std::min(shrinker.cost().actions, shrinker.timed_cost().actions) > kManyActions &&
          (shrinker.waits() || !shrinker.best().scenario.manual_timers);
 }
 

@@ -301,7 +301,7 @@ def test_each_call_of_linux_has_a_row(tmp_path):
     macros = subprocess.check_output("cc -dM -E -include sys/syscall.h - </dev/null", shell=True)
     sources = "".join(path.read_text() for path in (HERE / "../../adapters/kernel").rglob("*.cc"))
     rows = set(re.findall(r'(?:_CALL\(|\bX\(|\d, ")(\w+)', sources))
-    of_the_stub = {"brk", "munmap", "mprotect", "mremap", "madvise"}
+    of_the_stub = {"brk", "munmap", "mprotect", "mremap"}
     assert set(re.findall(r"__NR_(\w+) \d", macros.decode())) - rows == of_the_stub
 
 
