@@ -483,7 +483,7 @@ def found(tmp_path_factory):
 
 def test_run_excuses_the_search_but_never_the_saved_steps(tmp_path):
     fixed, still_open = "acknowledges-whole-log", "heartbeat-truncates"  # of one invariant
-    hunt = ["hunt", "raft", "--defect", fixed, "--seed=1", "--shrink-runs=500", "--out", tmp_path]
+    hunt = ["hunt", "raft", "--defect", fixed, "--seed=1", "--out", tmp_path]
     assert stampede(*hunt)[0] == 1
     saved = json.loads(next(tmp_path.glob("groups/*/story.json")).read_text()) | {"expect": "pass"}
 

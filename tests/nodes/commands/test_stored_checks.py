@@ -224,7 +224,7 @@ def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     assert code == 1 and "0 of 1 still fail" in said and "story.json" in said, said
 
     fixed = source.replace('self.env.is_planted("answers-before-sync")', "False")
-    (home / "node.py").write_text(fixed.replace("Fetch", "Pull"))
+    (home / "node.py").write_text(fixed.replace("Fetch", "Pull").replace("fetch", "pull"))
     code, said = stampede("rerun", "found", node=node, cwd=home)
     assert code == 4 and "story.json: The file is stale" in said, said
 
