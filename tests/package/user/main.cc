@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <variant>
 
-#include "core/values/time.h"
+#include "core/time.h"
 #include "stampede/core/protocol.h"
 #include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/adversary.h"

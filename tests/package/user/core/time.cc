@@ -1,4 +1,4 @@
-#include "core/values/time.h"
+#include "core/time.h"
 
 int HoursOfADay() {
   return 24;
