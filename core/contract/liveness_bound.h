@@ -11,7 +11,7 @@
 namespace stampede {
 
 inline constexpr Duration kLeastLivenessBound = Seconds(30);
-inline constexpr Duration kMostLivenessBound = Seconds(3'650 * 86'400);
+inline constexpr Duration kMostLivenessBound = Seconds(3'650 * 86'400);  // NOLINT(*-widening-*)
 
 // Returns an error that names `what` unless `timeout` leaves room for two round trips.
 absl::Status OutlastsLatency(std::string_view what, Duration timeout, Duration latency);

@@ -14,7 +14,7 @@ namespace stampede {
 // The longest span, and the latest time, that a file or a flag may name: 1,000 years.
 inline constexpr Duration kMaxDuration = Seconds(std::int64_t{365'000} * 86'400);
 // The longest latency, timer or other setting that a run may add up many times: one year.
-inline constexpr Duration kMaxInterval = Seconds(365 * 86'400);
+inline constexpr Duration kMaxInterval = Seconds(365 * 86'400);  // NOLINT(*-widening-*): it fits
 
 // Formats `span` without rounding, in the largest of us, ms and s that gives at least 1.
 std::string ShowDuration(Duration span);

@@ -40,7 +40,7 @@ class Runner {
   // Returns a CancelledError after `options.stop`, and a DataLossError if the child dies anyway.
   template <class T>
   absl::StatusOr<T> Supervise(const std::function<absl::StatusOr<T>(const Runner& variants)>& work,
-                              CallOptions options) const {
+                              CallOptions options) const {  // NOLINT(*-value-param)
     if (in_process()) return work(*this);
     const auto text =
         SuperviseChild([&](const Runner& variants) { return internal::ResultText(work(variants)); },

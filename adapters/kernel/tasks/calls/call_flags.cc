@@ -17,10 +17,10 @@ namespace stampede::kernel {
 void AddCallFlags(CallTable& calls) {
   constexpr int kGoesOn = 0;
   constexpr std::uint32_t kLargeFile = 0100000;  // glibc defines O_LARGEFILE as 0
-  // O_ASYNC does nothing in open(2), and O_TMPFILE has its own refusal.
-  constexpr std::uint32_t kOpen =
-      O_ACCMODE | O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC | O_APPEND | O_NONBLOCK | O_SYNC | O_ASYNC |
-      O_DIRECT | kLargeFile | O_DIRECTORY | O_NOFOLLOW | O_NOATIME | O_CLOEXEC | O_PATH | O_TMPFILE;
+  // O_ASYNC does nothing in open(2). O_TMPFILE, which includes O_DIRECTORY, has its own refusal.
+  constexpr std::uint32_t kOpen = O_ACCMODE | O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC | O_APPEND |
+                                  O_NONBLOCK | O_SYNC | O_ASYNC | O_DIRECT | kLargeFile |
+                                  O_NOFOLLOW | O_NOATIME | O_CLOEXEC | O_PATH | O_TMPFILE;
   constexpr std::uint32_t kOfDescriptor = O_CLOEXEC | O_NONBLOCK;
   constexpr std::uint32_t kOfPath = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH;
   // Sending ignores the flags of receiving, and the other way round. The handlers refuse MSG_OOB
