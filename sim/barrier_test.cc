@@ -71,5 +71,25 @@ TEST(Barrier, HoldsMessagesButNoTimersAndNothingSentAtOnce) {
               testing::ElementsAre("beat", "written", "behind beat"));
 }
 
+TEST(Barrier, AMessageThatWaitedKeepsTheStepThatSentIt) {
+  RunOptions<Writer> options;
+  options.cluster.replicas = 2;
+  options.disk_latency = Milliseconds(10);
+  options.network.ordered = true;
+  World<Writer> world;
+  world.Start(options, 1);
+  std::vector<std::uint64_t> steps_of_sender;  // its boot, its timer, and the end of its sync
+  std::vector<std::uint64_t> causes;
+  const auto note = [&](const auto&) {
+    if (world.latest_node() == NodeId::Replica(0)) steps_of_sender.push_back(world.steps());
+    if (IsNameOfMessage(world.cause().packed_name)) causes.push_back(world.cause().step);
+  };
+  while (world.AdvanceBefore(Time() + Milliseconds(20), note)) {
+  }
+  ASSERT_EQ(steps_of_sender.size(), 3U);
+  EXPECT_THAT(causes,
+              testing::ElementsAre(steps_of_sender[1], steps_of_sender[0], steps_of_sender[1]));
+}
+
 }  // namespace
 }  // namespace stampede

@@ -101,7 +101,7 @@ std::optional<Message> RunTracker::TakeMessage(std::uint64_t packed_name) {
                  .delay = sent.delay,
                  .held = sent.held,
                  .index = sent.index,
-                 .effect = static_cast<std::size_t>(sent.effect)};
+                 .effect = sent.effect};
 }
 
 void RunTracker::Tell(const Incident& incident) {
@@ -115,45 +115,31 @@ void RunTracker::Tell(const Incident& incident) {
 void RunTracker::OnStep(const StepView& view) {
   steps_ = view.step;
   Node& node = nodes_[view.node];
-  node.latest_step = view.step;
   Arrival arrival;
   if (view.input == InputKind::kBoot) {  // a crash has discarded what waited
-    node.syncs.clear();
-    node.sends.clear();
-  } else if (view.input == InputKind::kSynced && !node.syncs.empty()) {
-    arrival.cause = node.syncs.front();
-    node.syncs.pop_front();
+    node.syncs = 0;
+  } else if (view.input == InputKind::kSynced && node.syncs > 0) {
+    --node.syncs;
   } else if (view.input == InputKind::kReceive) {
     Receive(view, arrival);
   } else if (view.input == InputKind::kExpire) {
     Expire(view, arrival);
   }
   latest_jump_.clear();
-  for (std::size_t i = 0; i < view.effects.size(); ++i) {
-    const EffectView& effect = view.effects[i];
-    if (effect.kind == EffectKind::kSync) node.syncs.push_back(view.step);
-    if (effect.kind != EffectKind::kSend || !follows_messages_) continue;
-    // One that is sent at once overtakes only those that wait.
-    std::deque<Send>& queue = node.sends[{effect.to, effect.type}];
-    const auto waits = [&](const Send& send) {
-      return send.first != view.step || !view.effects[send.second].at_once;
-    };
-    queue.insert(effect.at_once ? std::ranges::find_if(queue, waits) : queue.end(), {view.step, i});
-  }
+  for (const EffectView& effect : view.effects)
+    node.syncs += effect.kind == EffectKind::kSync ? 1 : 0;
   unsynced_.OnStep(view);
   AddStep(view, arrival);
   if (view.crashed) Crash(view.node, view.at, crash_in_step_.loss, crash_in_step_.down);
 }
 
 void RunTracker::Receive(const StepView& view, Arrival& arrival) {
-  arrival.cause = view.cause.step;
   std::optional<Message> found = TakeMessage(view.cause.packed_name);
   if (!found.has_value()) return;
   Message& message = *found;
   message.received = view.step;
   message.ended = view.at;
   message.end = MessageEnd::kReceived;
-  arrival.cause = message.sent_in;
   arrival.message = message.index;
 
   std::uint64_t& newest = nodes_[view.node].newest[message.name.from];
@@ -187,15 +173,10 @@ void RunTracker::Expire(const StepView& view, Arrival& arrival) {
 }
 
 void RunTracker::OnSent(const MessageName& name, const MessageFault& fault, Time arrival) {
-  if (!follows_messages_) return;
-  Node& node = nodes_[name.from];
-  Send send = {node.latest_step, SIZE_MAX};  // no effect names a twin
-  if (std::deque<Send>& queue = node.sends[{name.to, name.type}]; !queue.empty()) {
-    send = queue.front();
-    queue.pop_front();
-  }
-  Sent sent = {send.first,  now(),       arrival,
-               fault.delay, messages_++, static_cast<std::int32_t>(send.second),
+  if (run_ == nullptr) return;
+  const EffectOrigin origin = run_->world().origin_of_sending();
+  Sent sent = {origin.step, now(),       arrival,
+               fault.delay, messages_++, static_cast<std::uint32_t>(origin.place),
                fault.hold};
   in_flight_[name.Packed()] = sent;
   if (!fault.duplicate) return;

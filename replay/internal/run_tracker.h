@@ -4,7 +4,6 @@
 #define STAMPEDE_REPLAY_INTERNAL_RUN_TRACKER_H_
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -89,7 +88,6 @@ struct FaultPeriod {
 
 // How the input of a step came about.
 struct Arrival {
-  std::uint64_t cause = 0;                  // the step that sent the message or asked for the sync
   std::optional<std::size_t> message = {};  // its index
   std::string timing_type = {};  // what a fault did: "early", "late", "delayed" or "duplicate"
   std::string timing = {};       // the same with details: "late (sent in step 3)"
@@ -122,8 +120,7 @@ class RunTracker : public WholeRunObserver {
   RunTracker() = default;
   // For a run that is already in progress, and so calls neither OnBegin() nor OnRun(). Its messages
   // are not followed, because those in flight are unknown.
-  RunTracker(const Vocabulary& words, Duration window)
-      : words_(words), window_(window), follows_messages_(false) {}
+  RunTracker(const Vocabulary& words, Duration window) : words_(words), window_(window) {}
 
   virtual void AddStep(const StepView& view, const Arrival& arrival) = 0;
   virtual void AddIncident(const Incident& incident) = 0;
@@ -136,18 +133,11 @@ class RunTracker : public WholeRunObserver {
   Time now() const { return run_ == nullptr ? Time() : run_->now(); }
   std::uint64_t beginnings() const { return beginnings_; }  // see FaultPeriod
   const stampede::internal::UnsyncedWrites& unsynced() const { return unsynced_; }
-  bool IsSyncing(NodeId node) const {
-    return nodes_.contains(node) && !nodes_.at(node).syncs.empty();
-  }
+  bool IsSyncing(NodeId node) const { return nodes_.contains(node) && nodes_.at(node).syncs > 0; }
 
  private:
-  using Send = std::pair<std::uint64_t, std::size_t>;  // a step and its effect
   struct Node {
-    std::uint64_t latest_step = 0;
-    // StepView::cause cannot tell which step an effect is of: one that waits for a sync leaves
-    // later, after whichever step came last. Those with one receiver and type leave in order.
-    std::deque<std::uint64_t> syncs;
-    std::map<std::pair<NodeId, std::uint8_t>, std::deque<Send>> sends;
+    std::size_t syncs = 0;                   // that it has asked for, and that have not ended
     std::map<NodeId, std::uint64_t> newest;  // by sender: the latest step whose message has arrived
     std::optional<Time> jumped_at;           // when its clock last jumped
     bool is_fired_early = false;             // by the latest command
@@ -159,7 +149,7 @@ class RunTracker : public WholeRunObserver {
     Time due;
     Duration delay;
     std::uint32_t index = 0;
-    std::int32_t effect = 0;  // -1: none
+    std::uint32_t effect = 0;
     bool held = false;
   };
 
@@ -174,7 +164,6 @@ class RunTracker : public WholeRunObserver {
 
   Vocabulary words_;
   Duration window_;
-  bool follows_messages_ = true;
   Duration usual_latency_;
   const CheckedRun* run_ = nullptr;
   std::uint64_t steps_ = 0;

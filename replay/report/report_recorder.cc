@@ -91,7 +91,7 @@ void ReportRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   step.node = view.node;
   step.input = view.input;
   step.name = ShowInputName(view.cause.packed_name, recorded_.vocabulary);
-  step.because = arrival.cause != 0 ? arrival.cause : view.cause.step;
+  step.because = view.cause.step;
   if (arrival.message.has_value()) step.message = static_cast<std::ptrdiff_t>(*arrival.message);
   step.crashed = view.crashed;
   step.marks.assign(view.marks.begin(), view.marks.end());

@@ -48,8 +48,8 @@ void AnyNetwork::IndexAsHeld(std::uint32_t index, bool held) {
   word = held ? word | bit : word & ~bit;
 }
 
-std::uint32_t AnyNetwork::Enclose(const MessageName& name, std::uint64_t step, bool held) {
-  const std::uint32_t index = Enclose(name, name.Packed(), slots_.SlotOf(name.to), step);
+std::uint32_t AnyNetwork::Enclose(const MessageName& name, SendSteps steps, bool held) {
+  const std::uint32_t index = Enclose(name, name.Packed(), slots_.SlotOf(name.to), steps);
   envelopes_[index].held = held;
   if (!held) return index;
   held_.push_back(index);
@@ -73,16 +73,16 @@ void AnyNetwork::LoseOnCutLink(const MessageName& name, Time now, ObserverRef& o
 
 // Send() for a message with a fault, on an ordered network, or in a run that is observed.
 AnyNetwork::Sent AnyNetwork::SendUnusually(MessageName name, MessageFault fault, Time arrival,
-                                           std::uint64_t step, ObserverRef& observer,
+                                           SendSteps steps, ObserverRef& observer,
                                            EventQueue& queue) {
   if (options_.ordered || (fault.duplicate && !arrives_once_.empty() && arrives_once_[name.type])) {
     fault.duplicate = false;
     fault.copy_delay = Duration();
   }
   if (IsOrdered(name))
-    return {.fault = fault, .body = SendInOrder(name, fault, arrival, step, observer, queue)};
+    return {.fault = fault, .body = SendInOrder(name, fault, arrival, steps, observer, queue)};
   const auto send = [&](const MessageName& which, Time at) {
-    const std::uint32_t index = Enclose(which, step, fault.hold);
+    const std::uint32_t index = Enclose(which, steps, fault.hold);
     if (!fault.hold) queue.Schedule(at, which.Packed(), EventKind::kMessage, index);
     return envelopes_[index].body;
   };
@@ -251,7 +251,7 @@ void AnyNetwork::SendNotice(NodeId from, NodeId to, Time now, EventQueue& queue)
   if (!link.in_flight.empty() && IsNotice(envelopes_[link.in_flight.back()].name)) return;
   name.count = sends_.Next(slots_.SlotOf(from), slots_.SlotOf(to), notice_type_);
   const Time arrival = std::max(now + Milliseconds(1), link.last_arrival);
-  post_notice_(*this, Append(name, /*hold=*/false, arrival, 0, queue));
+  post_notice_(*this, Append(name, /*hold=*/false, arrival, {}, queue));
 }
 
 Connections::Link& AnyNetwork::LinkOf(const MessageName& name) {
@@ -260,7 +260,7 @@ Connections::Link& AnyNetwork::LinkOf(const MessageName& name) {
 
 // Returns the place of the body, or kNone.
 std::uint32_t AnyNetwork::SendInOrder(const MessageName& name, const MessageFault& fault,
-                                      Time arrival, std::uint64_t step, ObserverRef& observer,
+                                      Time arrival, SendSteps steps, ObserverRef& observer,
                                       EventQueue& queue) {
   Connections::Link& link = LinkOf(name);
   arrival = std::max(arrival, link.last_arrival);
@@ -271,15 +271,15 @@ std::uint32_t AnyNetwork::SendInOrder(const MessageName& name, const MessageFaul
     return kNone;
   }
   link.is_open = true;
-  return Append(name, fault.hold, arrival, step, queue);
+  return Append(name, fault.hold, arrival, steps, queue);
 }
 
-std::uint32_t AnyNetwork::Append(const MessageName& name, bool hold, Time arrival,
-                                 std::uint64_t step, EventQueue& queue) {
+std::uint32_t AnyNetwork::Append(const MessageName& name, bool hold, Time arrival, SendSteps steps,
+                                 EventQueue& queue) {
   Connections::Link& link = LinkOf(name);
   const bool follows = !link.in_flight.empty() && envelopes_[link.in_flight.back()].held;
   const bool held = hold || follows;
-  const std::uint32_t index = Enclose(name, step, held);
+  const std::uint32_t index = Enclose(name, steps, held);
   envelopes_[index].follows = !hold;
   link.in_flight.push_back(index);
   if (!held) {

@@ -45,8 +45,9 @@ class AnyNetwork {
   struct Envelope {
     MessageName name;
     std::uint64_t packed_name = 0;
-    std::uint64_t sent_in_step = 0;
-    std::uint32_t body = 0;  // where the message's value is stored. No two envelopes share it
+    std::uint64_t sent_in_step = 0;  // the latest step of the run when it left
+    std::uint64_t cause = 0;  // the step that sent it, which is earlier if it waited for a sync
+    std::uint32_t body = 0;   // where the message's value is stored. No two envelopes share it
     std::uint32_t next_free = kNone;
     std::uint32_t receiver = 0;  // the slot of name.to
     bool in_flight = false;  // false once delivered or dropped, even if its event is still queued
@@ -69,10 +70,15 @@ class AnyNetwork {
   // Whether the message's link keeps its order.
   bool IsOrdered(const MessageName& name) const { return options_.ordered && !IsOfStore(name); }
 
+  // See Envelope.
+  struct SendSteps {
+    std::uint64_t latest = 0;
+    std::uint64_t cause = 0;
+  };
   // The state of the run that Send() needs.
   struct SendContext {
     Time now;
-    std::uint64_t step = 0;
+    SendSteps steps;
     bool is_quiet = false;  // the adversary is not asked
     const FaultState& faults;
     bool faults_strike = true;  // false only if not faults.StrikesMessages()
@@ -106,8 +112,8 @@ class AnyNetwork {
     arrival = arrival + Duration(Between(Mix(draw, 1), options_.latency_min.microseconds(),
                                          options_.latency_max.microseconds()));
     if (!fault.quiet() || options_.ordered || observer.observes()) [[unlikely]]
-      return SendUnusually(name, fault, arrival + fault.delay, at.step, observer, queue);
-    const std::uint32_t index = Enclose(name, packed_name, receiver, at.step);
+      return SendUnusually(name, fault, arrival + fault.delay, at.steps, observer, queue);
+    const std::uint32_t index = Enclose(name, packed_name, receiver, at.steps);
     const std::uint32_t body = envelopes_[index].body;
     queue.ScheduleDrawn(arrival, draw, EventKind::kMessage, index);
     return {.fault = {}, .body = body};
@@ -157,7 +163,7 @@ class AnyNetwork {
 
   // O(messages in flight).
   std::optional<std::uint32_t> Find(const MessageName& name) const;
-  // Calls visit(name, held, step that sent it) for every message in flight, in no particular order.
+  // Calls visit(name, held, sent_in_step) for every message in flight, in no particular order.
   template <class F>
   void ForEachInFlight(F&& visit) const {
     for (const Envelope& envelope : envelopes_) {
@@ -173,7 +179,7 @@ class AnyNetwork {
     }
   }
 
-  // Calls visit(name, step that sent it) for the held messages among those, that go to `to`.
+  // Calls visit(name, sent_in_step) for the held messages among those, that go to `to`.
   template <class F>
   void ForEachHeldTo(NodeId to, F&& visit) const {
     const std::size_t receiver = slots_.SlotOf(to);
@@ -212,7 +218,7 @@ class AnyNetwork {
   void AddEnvelope();
   ABSL_ATTRIBUTE_ALWAYS_INLINE std::uint32_t Enclose(const MessageName& name,
                                                      std::uint64_t packed_name,
-                                                     std::size_t receiver, std::uint64_t step) {
+                                                     std::size_t receiver, SendSteps steps) {
     if (first_free_ == kNone) [[unlikely]]
       AddEnvelope();
     ++in_flight_;
@@ -221,19 +227,20 @@ class AnyNetwork {
     first_free_ = envelope.next_free;
     envelope.name = name;
     envelope.packed_name = packed_name;
-    envelope.sent_in_step = step;
+    envelope.sent_in_step = steps.latest;
+    envelope.cause = steps.cause;
     envelope.receiver = static_cast<std::uint32_t>(receiver);
     envelope.in_flight = true;
     envelope.held = false;
     envelope.follows = false;
     return index;
   }
-  std::uint32_t Enclose(const MessageName& name, std::uint64_t step, bool held);
+  std::uint32_t Enclose(const MessageName& name, SendSteps steps, bool held);
   void IndexAsHeld(std::uint32_t index, bool held);
   bool IsLostByChance(const MessageName& name, const FaultState& faults,
                       const EventQueue& queue) const;
   void LoseOnCutLink(const MessageName& name, Time now, ObserverRef& observer, EventQueue& queue);
-  Sent SendUnusually(MessageName name, MessageFault fault, Time arrival, std::uint64_t step,
+  Sent SendUnusually(MessageName name, MessageFault fault, Time arrival, SendSteps steps,
                      ObserverRef& observer, EventQueue& queue);
   void SendOff(std::uint32_t index, Time now, EventQueue& queue);
 
@@ -242,8 +249,8 @@ class AnyNetwork {
   bool IsOfStore(const MessageName& name) const;
   Connections::Link& LinkOf(const MessageName& name);
   std::uint32_t SendInOrder(const MessageName& name, const MessageFault& fault, Time arrival,
-                            std::uint64_t step, ObserverRef& observer, EventQueue& queue);
-  std::uint32_t Append(const MessageName& name, bool hold, Time arrival, std::uint64_t step,
+                            SendSteps steps, ObserverRef& observer, EventQueue& queue);
+  std::uint32_t Append(const MessageName& name, bool hold, Time arrival, SendSteps steps,
                        EventQueue& queue);
   bool IsNotice(const MessageName& name) const {
     return post_notice_ != nullptr && name.type == notice_type_;

@@ -243,15 +243,17 @@ void AnyWorld::MarkAnswered(const Node& node) {
 
 // Carries out one effect of the latest step or, if kWaited, one that has waited for a sync.
 template <bool kWaited>
-[[gnu::always_inline]] inline void AnyWorld::Emit(Node& node, const Effect& effect) {
+[[gnu::always_inline]] inline void AnyWorld::Emit(Node& node, const Effect& effect,
+                                                  EffectOrigin origin) {
   if (effect.kind == EffectKind::kSend) {
     STAMPEDE_CHECK(slots_.Exists(effect.to), internal::kReceiverExists);
     sending_ = kWaited ? MessagePlace{MessagePlace::Among::kHeldBack, node.slot}
                        : MessagePlace{MessagePlace::Among::kEffects, effect.index};
-    const AnyNetwork::Sent sent =
-        parts_.network->Send(node.id, effect.to, effect.which,
-                             {now_, step_, is_adversary_done_, faults_, faults_strike_}, adversary_,
-                             *parts_.observer, queue_);
+    origin_of_sending_ = origin;
+    const AnyNetwork::Sent sent = parts_.network->Send(
+        node.id, effect.to, effect.which,
+        {now_, {step_, origin.step}, is_adversary_done_, faults_, faults_strike_}, adversary_,
+        *parts_.observer, queue_);
     if constexpr (kWaited) {
       nodes().PostHeldBack(node.slot, sent.body, sent.copy);
     } else {
@@ -277,7 +279,7 @@ template <bool kWaited>
     if (!kWaited) nodes().Write(node.slot, effect.index);
     ++node.disk.unsynced;
   } else if (effect.kind == EffectKind::kSync) {
-    StartSync(node, effect.token());
+    StartSync(node, effect.token(), origin.step);
   } else {
     STAMPEDE_CHECK(node.id.is_client(), internal::kOnlyClientsAnswer);
     parts_.workload->Returned(node.id.index(), effect.operation(),
@@ -299,13 +301,15 @@ void AnyWorld::EmitTimerWithValue(const Node& node, const Effect& effect) {
 // timer effects, which promise nothing to other nodes.
 void AnyWorld::FinishStep() {
   Node& node = states_[latest_slot_];
+  std::size_t place = 0;
   for (const Effect& effect : nodes().turn().effects()) {
+    const EffectOrigin origin{step_, place++};
     if (node.disk.syncing && internal::WaitsForSync(effect)) [[unlikely]] {
       if (effect.kind == EffectKind::kSend) nodes().HoldBack(node.slot, effect.index);
       if (effect.kind == EffectKind::kWrite) nodes().Write(node.slot, effect.index);
-      node.disk.waiting.push_back(effect);
+      node.disk.waiting.push_back({effect, origin});
     } else {
-      Emit<false>(node, effect);
+      Emit<false>(node, effect, origin);
     }
   }
   if (is_unusual_) FinishUnusualStep(node);
@@ -331,11 +335,11 @@ void AnyWorld::FinishUnusualStep(Node& node) {
 }
 
 // Every sync takes the disk's latency, plus the delay of a slow disk.
-void AnyWorld::StartSync(Node& node, SyncToken token) {
+void AnyWorld::StartSync(Node& node, SyncToken token, std::uint64_t step) {
   DiskQueue& disk = node.disk;
   disk.syncing = true;
   disk.token = token;
-  disk.sync_in_step = step_;
+  disk.sync_in_step = step;
   ++disk.syncs;
   disk.sync_done = kForever;
   if (disk.syncs == node.held_sync) ReportHit({FaultHit::kHeldSync, node.id});
@@ -385,7 +389,7 @@ inline bool AnyWorld::PutOffWhilePaused(const Scheduled& event, std::size_t slot
 
 [[gnu::always_inline]] inline void AnyWorld::StepWithMessage(Node& node,
                                                              const AnyNetwork::Envelope& envelope) {
-  cause_.step = envelope.sent_in_step;
+  cause_.step = envelope.cause;
   nodes().coverage().OnReceive(envelope.name.type);
   TakeStep(node, InputKind::kReceive, envelope.packed_name,
            [&](AnyNodes& all) { all.Receive(envelope.name.from, envelope.body); });
@@ -504,9 +508,10 @@ bool AnyWorld::EndSync(const Scheduled& event) {
   const std::uint64_t packed_name = PackedName(NameKind::kSync, node.id, 0, disk.syncs);
   cause_.step = disk.sync_in_step;
   std::swap(disk.waiting, leaving_);
-  auto effect = leaving_.begin();
-  for (; effect != leaving_.end() && !disk.syncing; ++effect) Emit<true>(node, *effect);
-  if (effect != leaving_.end()) disk.waiting.assign(effect, leaving_.end());
+  auto next = leaving_.begin();
+  for (; next != leaving_.end() && !disk.syncing; ++next)
+    Emit<true>(node, next->effect, next->origin);
+  if (next != leaving_.end()) disk.waiting.assign(next, leaving_.end());
   leaving_.clear();
   TakeStep(node, InputKind::kSynced, packed_name, [token](AnyNodes& all) { all.Synced(token); });
   return true;

@@ -67,12 +67,13 @@ class RunState {
   bool is_unusual_ = false;  // more than its effects may follow it
   Cause cause_;
   MessagePlace sending_;
+  EffectOrigin origin_of_sending_;
 
   ReplicaSet up_;
   std::vector<Scheduled> paused_events_;
   // InvokeOperation::to, by client and place in its script.
   std::map<std::pair<std::uint16_t, std::uint64_t>, NodeId> receivers_;
-  std::vector<Effect> leaving_;  // empty except inside EndSync()
+  std::vector<WaitingEffect> leaving_;  // empty except inside EndSync()
 
   std::uint64_t window_ = 0;
   std::uint64_t next_window_ = 0;    // an event of any other window is stale
@@ -210,6 +211,8 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   }
   // While the adversary decides about a message: where that is.
   MessagePlace sending() const { return sending_; }
+  // While a message leaves: the effect that sends it.
+  EffectOrigin origin_of_sending() const { return origin_of_sending_; }
   const NodeClock& clock(NodeId node) const { return clocks_[slots_.SlotOf(node)]; }
   LocalTime ClockOf(NodeId replica) const override { return clock(replica).At(now()); }
   bool WaitsForDisk(NodeId replica) const override {
@@ -313,11 +316,11 @@ class AnyWorld : public internal::WorldView, private internal::RunState {
   void Steer(Node& client);
   void MarkAnswered(const Node& node);
   template <bool kWaited>
-  void Emit(Node& node, const Effect& effect);
+  void Emit(Node& node, const Effect& effect, EffectOrigin origin);
   void EmitTimerWithValue(const Node& node, const Effect& effect);
 
   void FinishUnusualStep(Node& node);
-  void StartSync(Node& node, SyncToken token);
+  void StartSync(Node& node, SyncToken token, std::uint64_t step);
   void ScheduleEndOfSync(Node& node);
   void ScheduleInvoke(std::uint16_t client);
   void WakeClientsForBurst();

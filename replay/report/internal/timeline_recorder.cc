@@ -163,7 +163,7 @@ Output* TimelineRecorder::OutputOf(const Message& message) {
   RunEvent* sender = FindStep(all_, message.sent_in);
   if (sender == nullptr) return nullptr;
   const auto output = std::ranges::find(sender->outputs, message.effect, &Output::effect);
-  return message.effect == SIZE_MAX || output == sender->outputs.end() ? nullptr : &*output;
+  return output == sender->outputs.end() ? nullptr : &*output;
 }
 
 void TimelineRecorder::AddMessage(const Message& message) {
@@ -207,7 +207,7 @@ void TimelineRecorder::PinWrites(NodeId node) {
 void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   if (all_.links.empty()) all_.hides_state = HidesState(*run());
   // A step that ignores its input may be the guilty one, so each step of a node causes its next.
-  all_.links.push_back({StepsAreOpaque(words()) ? 0 : arrival.cause, view.node});
+  all_.links.push_back({view.cause.step, view.node});
   if (StepsAreOpaque(words())) return chooser_.OnStep(view);
   if (arrival.includes_jump && all_.events.back().type == kJumpType) all_.events.pop_back();
   Node& node = nodes_[view.node];
@@ -215,7 +215,7 @@ void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   event.steps = 1;
   event.faults = arrival.timing.empty() ? 0 : 1;
   event.input = view.input;
-  event.cause = arrival.cause;
+  event.cause = view.cause.step;
   event.timing = arrival.timing;
   event.timing_type = arrival.timing_type;
   if (view.input == InputKind::kInvoke) node.operations.push_back(OperationOf(view));
