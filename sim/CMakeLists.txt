@@ -6,7 +6,8 @@ stampede_library(sim
     adversaries/fault_plan.h adversaries/group_view.h adversaries/groups_adversary.h adversaries/lasting_faults.h
     adversaries/lossy_elections.h adversaries/named_draws.h adversaries/paced_adversary.h
     adversaries/partition_shapes.h adversaries/planned_adversary.h adversaries/priority_adversary.h
-    adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h adversaries/swarm_adversary.h
+    adversaries/quorum_adversary.h adversaries/seeded_adversary.h adversaries/strategy.h
+    adversaries/strategy_names.h adversaries/swarm_adversary.h
     adversaries/swarm_plan.h adversaries/twisted_adversary.h adversaries/wrapping_adversary.h
     adversaries/turns/fault_pairs.h adversaries/turns/load_adversary.h adversaries/turns/long_runs.h
     adversaries/turns/loss_adversary.h adversaries/turns/operator.h adversaries/turns/server_faults.h

@@ -22,6 +22,7 @@
 #include "stampede/cli/internal/maelstrom_options.h"
 #include "stampede/cli/internal/standard_output.h"
 #include "stampede/cli/internal/text.h"
+#include "stampede/cli/protocol_makers.h"
 #include "stampede/core/process/inherited_state.h"
 #include "stampede/core/text/node_language.h"
 #include "stampede/replay/process/debuggers.h"
@@ -298,6 +299,17 @@ int RunCommandLine(int argc, const char* const* argv, const ProtocolRegistry& pr
   return Printing([&] {
     return Dispatch(argc, argv, protocols, explorers, load_node, load_cluster, load_maelstrom);
   });
+}
+
+int internal::RunMain(int argc, const char* const* argv,
+                      std::initializer_list<ProtocolMakers> protocols) {
+  ProtocolRegistry drivers;
+  Explorers explorers;
+  for (const ProtocolMakers& makers : protocols) {
+    drivers.Add(makers.driver());
+    if (makers.explorer != nullptr) explorers.push_back(makers.explorer());
+  }
+  return RunCommandLine(argc, argv, drivers, explorers);
 }
 
 int RunCheckCommandLine(int argc, const char* const* argv, const OwnType& type) {

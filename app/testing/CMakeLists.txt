@@ -1,6 +1,6 @@
 stampede_library(testing
   HEADERS
-    gtest.h hunt.h internal/test_support.h
+    declared_gtest.h gtest.h hunt.h hunt_options.h internal/test_support.h
   SOURCES
     hunt.cc internal/test_support.cc
   DEPENDS

@@ -3,21 +3,9 @@
 #ifndef STAMPEDE_TESTING_DECLARED_MAIN_H_
 #define STAMPEDE_TESTING_DECLARED_MAIN_H_
 
-#include "stampede/cli/command_line.h"
-#include "stampede/explore/explorer.h"
-#include "stampede/replay/driver/new_protocol_driver.h"
-#include "stampede/replay/driver/protocol_registry.h"
+#include "stampede/cli/protocol_makers.h"
 
 namespace stampede {
-
-namespace internal {
-
-template <class P>
-void AddExplorer([[maybe_unused]] Explorers& explorers) {
-  if constexpr (kHasExplorer<P>) explorers.push_back(NewExplorer<P>());
-}
-
-}  // namespace internal
 
 // Runs the command that the arguments name, and returns its exit code: 0 nothing found, 1 a
 // violation, 2 bad usage or input, 3 nondeterminism or an internal defect, 4 undecided, 5 a
@@ -29,11 +17,7 @@ void AddExplorer([[maybe_unused]] Explorers& explorers) {
 template <class... P>
 int Main(int argc, const char* const* argv) {
   static_assert(sizeof...(P) > 0, "Main needs a protocol");
-  ProtocolRegistry protocols;
-  (protocols.Add(NewProtocolDriver<P>()), ...);
-  Explorers explorers;
-  (internal::AddExplorer<P>(explorers), ...);
-  return RunCommandLine(argc, argv, protocols, explorers);
+  return internal::RunMain(argc, argv, {internal::MakersOf<P>()...});
 }
 
 }  // namespace stampede

@@ -114,7 +114,7 @@ TEST(Finds, FailsWhereNothingIsFound) {
 
 // Whatever fails in a test tells how to see it again.
 internal::TestVerdict HuntOfABadRing() {
-  return internal::HuntInTest(*NewProtocolDriver<Ring>(),
+  return internal::HuntInTest(&NewProtocolDriver<Ring>,
                               {.runs = 20, .choices = {.defect = "keeps-no-count"}}, "Ring.Holds");
 }
 
@@ -131,7 +131,7 @@ TEST(ExpectSurvives, ShowsTheShrunkScenarioItsFilesAndHowToReplayIt) {
 // CTest lists such tests as "All/RingTest.Holds/GetParam()" or "RingTest<int>.Holds".
 TEST(ExpectSurvives, NamesATestWithParametersToItsOwnProgram) {
   const auto verdict =
-      internal::HuntInTest(*NewProtocolDriver<Ring>(),
+      internal::HuntInTest(&NewProtocolDriver<Ring>,
                            {.runs = 20, .choices = {.defect = "keeps-no-count"}, .shrink_for = {}},
                            "All/RingTest.Holds/0");
   const std::string self = std::filesystem::read_symlink("/proc/self/exe");

@@ -10,6 +10,7 @@
 #ifndef STAMPEDE_TESTING_MAIN_H_
 #define STAMPEDE_TESTING_MAIN_H_
 
+#include "stampede/cli/command_line.h"                     // IWYU pragma: export
 #include "stampede/replay/driver/typed_protocol_driver.h"  // IWYU pragma: export
 #include "stampede/testing/declared_main.h"                // IWYU pragma: export
 

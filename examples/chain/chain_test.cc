@@ -1,6 +1,6 @@
 #include "chain.h"
 
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 TEST(Chain, NothingIsFound) {
   EXPECT_SURVIVES(Chain, {.runs = 1000});

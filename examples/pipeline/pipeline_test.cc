@@ -1,6 +1,6 @@
 #include "pipeline.h"
 
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 TEST(Pipeline, NothingIsFound) {
   EXPECT_SURVIVES(Pipeline, {.runs = 200});

@@ -1,6 +1,6 @@
 #include "percolator.h"
 
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 TEST(Percolator, NothingIsFound) {
   EXPECT_SURVIVES(Percolator, {.runs = 200});

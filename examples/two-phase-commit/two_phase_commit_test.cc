@@ -1,6 +1,6 @@
 #include "two_phase_commit.h"
 
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 TEST(TwoPhaseCommit, NothingIsFound) {
   EXPECT_SURVIVES(TwoPhaseCommit, {.runs = 1000});

@@ -1,6 +1,6 @@
 #include "store.h"
 
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 TEST(Upgrade, NothingIsFound) {
   EXPECT_SURVIVES(Store, {.runs = 1000});

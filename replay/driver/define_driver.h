@@ -28,6 +28,7 @@
 #include "stampede/core/show.h"
 #include "stampede/core/values/readable.h"
 #include "stampede/replay/driver/new_protocol_driver.h"
+#include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/driver/protocol_table.h"
 #include "stampede/sim/typed/protocol_nodes.h"
 #include "stampede/sim/typed/protocol_options.h"

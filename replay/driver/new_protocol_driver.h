@@ -4,14 +4,20 @@
 
 #include <memory>
 
-#include "stampede/replay/driver/protocol_driver.h"
-
 namespace stampede {
+
+// Only declared, because main.cc and the tests of a protocol include this header, and pass the
+// driver on. protocol_driver.h defines it.
+class ProtocolDriver;
 
 // Creates the driver of P with its invariants (InvariantsOf). Either include the definition from
 // typed_protocol_driver.h, or compile it in a separate file and use STAMPEDE_DECLARE_DRIVER.
 template <class P>
 std::unique_ptr<ProtocolDriver> NewProtocolDriver();
+
+namespace internal {
+using DriverMaker = std::unique_ptr<ProtocolDriver> (*)();
+}  // namespace internal
 
 }  // namespace stampede
 

@@ -23,23 +23,12 @@
 #include "stampede/core/process/system_call.h"
 #include "stampede/core/values/node_id.h"
 #include "stampede/core/values/time.h"
+#include "stampede/replay/process/child_limits.h"  // IWYU pragma: export
 #include "stampede/replay/process/shared_memory.h"
 
 namespace stampede {
 
 struct RunOutcome;
-
-// The time limit of a step and the memory limit of a run.
-struct ChildLimits {
-  // The time that one step may compute or wait. Time in which the system does not let it run is
-  // not counted.
-  std::chrono::milliseconds step_timeout = std::chrono::seconds(5);
-  // Bytes by which the process may grow during a run; 0: no limit.
-  std::uint64_t memory = std::uint64_t{4} << 30;
-  // The user has asked for the value, so it overrides a stored one even if it is the default.
-  bool is_step_timeout_given = false;
-  bool is_memory_given = false;
-};
 
 // Whether ChildLimits::memory is enforced. False if a sanitizer owns the address space.
 bool HoldsMemoryLimit();

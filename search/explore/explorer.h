@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "stampede/explore/new_explorer.h"  // IWYU pragma: export
 #include "stampede/sim/run_options.h"
 
 namespace stampede {
@@ -40,20 +41,6 @@ class Explorer {
 };
 using Explorers = std::vector<std::unique_ptr<Explorer>>;
 
-// Defined in typed_explorer.h, or instantiated in one of P's own source files.
-template <class P>
-std::unique_ptr<Explorer> NewExplorer();
-
-// Whether STAMPEDE_DECLARE_EXPLORER(P) was seen.
-template <class P>
-inline constexpr bool kHasExplorer = false;
-
 }  // namespace stampede
-
-// Declares that another file has STAMPEDE_DEFINE_EXPLORER(P). Use at global scope.
-#define STAMPEDE_DECLARE_EXPLORER(P)                      \
-  template <>                                             \
-  inline constexpr bool stampede::kHasExplorer<P> = true; \
-  extern template std::unique_ptr<stampede::Explorer> stampede::NewExplorer<P>()
 
 #endif  // STAMPEDE_EXPLORE_EXPLORER_H_

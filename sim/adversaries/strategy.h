@@ -12,33 +12,10 @@
 #include "stampede/core/enum_names.h"
 #include "stampede/core/values/time.h"
 #include "stampede/sim/adversaries/seeded_adversary.h"
+#include "stampede/sim/adversaries/strategy_names.h"  // IWYU pragma: export
 
 namespace stampede {
 
-// Run seeds contain these numbers. Never change one; give a new strategy a new number.
-enum class Strategy : std::uint8_t {
-  kSwarm,       // swarm_adversary.h
-  kExceptions,  // planned_adversary.h, DrawExceptions
-  kPlaces,      // planned_adversary.h, DrawPlaces
-  kSprints,     // the swarm in short, busy runs
-  kQuorums,     // quorum_adversary.h
-  kPriorities,  // priority_adversary.h
-  kWalks,       // walk.h, from the start
-  kBranches,    // walk.h, from a state that another strategy has reached
-  kFailovers,   // failover_adversary.h
-  kTwists,      // twisted_adversary.h, in an otherwise quiet run
-  kExiles,      // exile_adversary.h
-  kLosses,      // loss_adversary.h
-  kOutages,     // long_runs.h
-  kMarathons,   // long_runs.h
-  kStragglers,  // straggler_adversary.h
-  kRounds,      // byzantine/rounds_adversary.h
-};
-constexpr auto EnumNames(Strategy) {
-  return std::to_array<std::string_view>(
-      {"swarm", "exceptions", "places", "sprints", "quorums", "priorities", "walks", "branches",
-       "failovers", "twists", "exiles", "losses", "outages", "marathons", "stragglers", "rounds"});
-}
 inline constexpr std::size_t kStrategyCount = EnumCount<Strategy>();
 
 // The name in the manual and in text output. Files and JSON have the one above, and flags take

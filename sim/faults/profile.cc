@@ -1,6 +1,7 @@
 #include "stampede/sim/faults/profile.h"
 
 #include "stampede/core/text/time_text.h"
+#include "stampede/sim/run_options.h"
 
 namespace stampede {
 
@@ -21,6 +22,14 @@ absl::StatusOr<LatencyRange> ParseLatency(std::string_view text) {
 std::string ShowLatency(const LatencyRange& latency) {
   const std::string min = ShowDuration(latency.min);
   return latency.min == latency.max ? min : min + ".." + ShowDuration(latency.max);
+}
+
+void Profile::ApplyTo(RunSettings& settings) const {
+  settings.faults = faults;
+  settings.network.ordered |= ordered;
+  if (!latency.has_value()) return;
+  settings.network.latency_min = latency->min;
+  settings.network.latency_max = latency->max;
 }
 
 }  // namespace stampede

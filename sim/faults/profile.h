@@ -10,9 +10,10 @@
 #include "stampede/core/fields.h"
 #include "stampede/core/values/time.h"
 #include "stampede/sim/faults/fault_choice.h"
-#include "stampede/sim/run_options.h"
 
 namespace stampede {
+
+struct RunSettings;
 
 struct LatencyRange {
   Duration min;
@@ -27,13 +28,7 @@ struct Profile {
   friend bool operator==(const Profile&, const Profile&) = default;
 
   // Overrides the drawn settings with the profile's values.
-  void ApplyTo(RunSettings& settings) const {
-    settings.faults = faults;
-    settings.network.ordered |= ordered;
-    if (!latency.has_value()) return;
-    settings.network.latency_min = latency->min;
-    settings.network.latency_max = latency->max;
-  }
+  void ApplyTo(RunSettings& settings) const;
 };
 
 // Parses "1ms..50ms", or "5ms" for a constant latency.

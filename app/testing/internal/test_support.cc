@@ -11,6 +11,7 @@
 
 #include "absl/strings/numbers.h"
 #include "stampede/core/process/inherited_state.h"
+#include "stampede/explore/explore.h"
 #include "stampede/explore/internal/evidence.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/hunt/findings/scenario_files.h"
@@ -21,6 +22,7 @@
 #include "stampede/replay/process/runner.h"
 #include "stampede/replay/process/usable_machine.h"
 #include "stampede/replay/regression/regression.h"
+#include "stampede/testing/hunt.h"
 
 namespace stampede::internal {
 namespace {
@@ -77,8 +79,7 @@ std::string OutputFolder() {
 
 }  // namespace
 
-TestVerdict HuntInTest(const ProtocolDriver& protocol, HuntOptions options,
-                       const std::string& test) {
+TestVerdict HuntInTest(DriverMaker make, HuntOptions options, const std::string& test) {
   if (auto status = ApplyEnvironment(options); !status.ok()) {
     return {false, std::string(status.message())};
   }
@@ -88,18 +89,19 @@ TestVerdict HuntInTest(const ProtocolDriver& protocol, HuntOptions options,
       return std::string(kSeedVariable) + "=" + std::to_string(run_seed) + " " + CommandFor(test);
     };
   }
-  const auto hunt = Hunt(protocol, options);
+  const auto hunt = Hunt(*make(), options);
   const bool passed = hunt.ok() && hunt->survived();
   if (passed) std::cout << hunt->warnings;  // GoogleTest shows no message of a test that passes
   return {passed, ShowHunt(hunt)};
 }
 
-TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions options) {
+TestVerdict HuntForDefectInTest(DriverMaker make, HuntOptions options) {
   if (auto status = ApplyEnvironment(options); !status.ok()) {
     return {false, std::string(status.message())};
   }
   options.shrink_for = {};
-  const auto hunt = Hunt(protocol, options);
+  const auto protocol = make();
+  const auto hunt = Hunt(*protocol, options);
   if (!hunt.ok()) return {false, std::string(hunt.status().message())};
   if (hunt->findings.empty() && hunt->nondeterministic.empty()) {
     return {false, "no invariant was violated in " + std::to_string(hunt->totals.runs) +
@@ -107,7 +109,7 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
   }
   // A run that does not repeat, or a defect of ours, shows nothing about the invariants.
   if (hunt->exit_code != Decide({.violations = 1}).code) return {false, ShowHunt(hunt)};
-  const auto runs = protocol.Open(options.choices);
+  const auto runs = protocol->Open(options.choices);
   if (!runs.ok()) return {false, std::string(runs.status().message())};
   std::string needless;
   for (const FindingReport& finding : hunt->findings) {
@@ -119,19 +121,20 @@ TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions opti
   return {false, ShowHunt(hunt) + needless};
 }
 
-TestVerdict HuntForEveryDefectInTest(const ProtocolDriver& protocol, HuntOptions options) {
+TestVerdict HuntForEveryDefectInTest(DriverMaker make, HuntOptions options) {
   TestVerdict verdict{false, "the protocol has no planted defect to find"};
-  for (const DefectInfo& defect : protocol.defects()) {
+  const auto protocol = make();
+  for (const DefectInfo& defect : protocol->defects()) {
     const bool harmless = !defect.what.empty() && defect.invariant.empty();
     if (harmless) continue;
     options.choices.defect = defect.name;
-    verdict = HuntForDefectInTest(protocol, options);
+    verdict = HuntForDefectInTest(make, options);
     if (!verdict.passed) break;
   }
   return verdict;
 }
 
-TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options) {
+TestVerdict SabotageInTest(DriverMaker make, HuntOptions options) {
   if (auto status = ApplyEnvironment(options); !status.ok()) {
     return {false, std::string(status.message())};
   }
@@ -141,7 +144,8 @@ TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options) 
                       .runs = options.runs,
                       .time = options.time,
                       .jobs = options.jobs > 0 ? options.jobs : UsableCores()};
-  const auto hunts = AuditWithSabotage(protocol, options.choices, plan,
+  const auto protocol = make();
+  const auto hunts = AuditWithSabotage(*protocol, options.choices, plan,
                                        Runner::For(options.limits, options.in_process), never);
   if (!hunts.ok()) return {false, std::string(hunts.status().message())};
   std::string message;
@@ -157,12 +161,11 @@ TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptio
   return {Decide(EvidenceOf(*report)).passed(), ShowExploreReport(*report, protocol)};
 }
 
-TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path,
-                              const std::string& test) {
+TestVerdict RunScenarioInTest(DriverMaker make, const std::string& path, const std::string& test) {
   ResetInheritedState();
   ProtocolRegistry protocols;
-  const std::string name(protocol->name());
-  protocols.Add(std::move(protocol));
+  protocols.Add(make());
+  const std::string name(protocols.default_protocol().name());
   std::error_code error;
   std::filesystem::create_directories(OutputFolder(), error);
   const std::string trace_file = OutputFolder() + "/" + name + "-" +

@@ -2,13 +2,17 @@
 #ifndef STAMPEDE_TESTING_INTERNAL_TEST_SUPPORT_H_
 #define STAMPEDE_TESTING_INTERNAL_TEST_SUPPORT_H_
 
-#include <memory>
 #include <string>
 #include <vector>
 
-#include "stampede/explore/explore.h"
-#include "stampede/replay/driver/protocol_driver.h"
-#include "stampede/testing/hunt.h"
+#include "absl/status/statusor.h"
+#include "stampede/replay/driver/new_protocol_driver.h"
+#include "stampede/testing/hunt_options.h"
+
+namespace stampede {
+struct ExploreOptions;
+struct ExploreReport;
+}  // namespace stampede
 
 namespace stampede::internal {
 
@@ -19,23 +23,21 @@ struct TestVerdict {
 
 // Runs a hunt. STAMPEDE_SEED, STAMPEDE_RUNS and STAMPEDE_IN_PROCESS override `options`. `test` is
 // the test's name in GoogleTest.
-TestVerdict HuntInTest(const ProtocolDriver& protocol, HuntOptions options,
-                       const std::string& test);
+TestVerdict HuntInTest(DriverMaker make, HuntOptions options, const std::string& test);
 
 // Runs a hunt, and passes if it has a finding.
-TestVerdict HuntForDefectInTest(const ProtocolDriver& protocol, HuntOptions options);
+TestVerdict HuntForDefectInTest(DriverMaker make, HuntOptions options);
 
 // Does that for each planted defect that is not harmless. Fails if there is none.
-TestVerdict HuntForEveryDefectInTest(const ProtocolDriver& protocol, HuntOptions options);
+TestVerdict HuntForEveryDefectInTest(DriverMaker make, HuntOptions options);
 
 // Runs a hunt with each kind of sabotage, and passes if each has a finding.
-TestVerdict SabotageInTest(const ProtocolDriver& protocol, HuntOptions options);
+TestVerdict SabotageInTest(DriverMaker make, HuntOptions options);
 
 TestVerdict JudgeSearchInTest(const ProtocolDriver& protocol, const ExploreOptions& options,
                               const absl::StatusOr<ExploreReport>& report);
 
-TestVerdict RunScenarioInTest(std::unique_ptr<ProtocolDriver> protocol, const std::string& path,
-                              const std::string& test);
+TestVerdict RunScenarioInTest(DriverMaker make, const std::string& path, const std::string& test);
 
 // Returns `path` if it is absolute or exists; else resolves it from the folder of `source_file`.
 std::string PathFromTest(const std::string& path, const std::string& source_file);

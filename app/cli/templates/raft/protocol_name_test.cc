@@ -1,5 +1,5 @@
 #include "protocol_name_driver.h"
-#include "stampede/testing/gtest.h"
+#include "stampede/testing/declared_gtest.h"
 
 namespace {
 
