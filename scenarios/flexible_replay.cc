@@ -40,7 +40,9 @@ std::vector<bool> ScheduledTypes(const scenario::Scenario& scenario, const Vocab
 
 // A variation makes each kind of choice never, always, or at some places.
 bool ScenarioDriver::Varies(std::string_view choice) const {
-  if (!adapts() || scenario_->flexible->variation == 0) return false;
+  const bool is_manual = scenario_->manual_delivery || scenario_->manual_timers;
+  if (!is_manual || !scenario_->flexible.has_value() || scenario_->flexible->variation == 0)
+    return false;
   const std::uint64_t key = SubKey(Draw(scenario_->flexible->variation, 0), choice);
   constexpr std::uint64_t kPercent[] = {0, 0, 0, 0, 15, 50, 100, 100};
   return Below(Draw(key, actions_), 100) < kPercent[Below(Draw(key, ~0ULL), std::size(kPercent))];
@@ -99,7 +101,7 @@ bool ScenarioDriver::Unblock(const MessagePattern& wanted, absl::FunctionRef<boo
 bool ScenarioDriver::Nudge(const MessagePattern& wanted, std::uint64_t attempt,
                            CheckedRun& run) const {
   std::vector<Command> commands;
-  if (Varies("other messages")) {
+  if (adapts() && Varies("other messages")) {
     const bool of_pair = Varies("only the pair");
     for (const MessageName& name : InFlight({}, /*held_only=*/true, run)) {
       const auto is_end = [&](NodeId node) { return node == wanted.from || node == wanted.to; };
@@ -117,6 +119,29 @@ bool ScenarioDriver::Nudge(const MessagePattern& wanted, std::uint64_t attempt,
   const std::uint64_t draw = Draw(Draw(scenario_->flexible->variation, actions_), attempt);
   run.Do(commands[Varies("latest") ? commands.size() - 1 : Below(draw, commands.size())]);
   return true;
+}
+
+// In an exact schedule, a later step waits for what the timeout sends, and Unblock() helps it.
+// With automatic delivery no step would notice that a timeout now needs more ticks, or that a new
+// timer follows it.
+void ScenarioDriver::FireMore(const FireTimer& fire, CheckedRun& run) const {
+  if (adapts()) {
+    if (Varies("fire twice") && Varies("tick") && !run.ended()) run.Do(fire);
+    return;
+  }
+  constexpr std::uint64_t kMaxTicks = 8;
+  const std::uint64_t ticks =
+      Varies("tick") ? 1 + Below(Draw(scenario_->flexible->variation, actions_), kMaxTicks) : 0;
+  for (std::uint64_t i = 0; i < ticks && !run.ended(); ++i) run.Do(fire);
+  if (!Varies("other timers")) return;
+  std::vector<FireTimer> others;
+  ForEachTimer(run, [&](NodeId node, std::uint64_t name, Time) {
+    if (node == fire.node && TimerOfName(name) != fire.timer)
+      others.push_back({node, TimerOfName(name)});
+  });
+  for (const FireTimer& other : others) {
+    if (!run.ended()) run.Do(other);
+  }
 }
 
 bool ScenarioDriver::DeliverBehindOthers(const MessageName& name, CheckedRun& run) const {

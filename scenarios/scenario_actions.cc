@@ -110,8 +110,8 @@ bool ScenarioDriver::Perform(const scenario::Fire& action, std::size_t, CheckedR
   if (Varies("any content")) fire.value.clear();
   if (Unblock(
           {{}, action.node, {}, {}}, [&] { return run.Do(fire); }, run)) {
-    if (adapts()) last_fired_[action.node] = fire;
-    if (Varies("fire twice") && Varies("tick") && !run.ended()) run.Do(fire);
+    last_fired_[action.node] = fire;
+    FireMore(fire, run);
     return true;
   }
   std::vector<std::string> values;

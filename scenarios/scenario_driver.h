@@ -192,6 +192,8 @@ class ScenarioDriver final : public RunDriver {
   bool Unblock(const MessagePattern& wanted, absl::FunctionRef<bool()> is_possible,
                CheckedRun& run);
   bool Nudge(const MessagePattern& wanted, std::uint64_t attempt, CheckedRun& run) const;
+  // After a step has fired a timer.
+  void FireMore(const FireTimer& fire, CheckedRun& run) const;
   // Delivers the message on an ordered link, after those that are ahead of it.
   bool DeliverBehindOthers(const MessageName& name, CheckedRun& run) const;
   bool CrashesNow() const;

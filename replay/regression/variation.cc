@@ -183,7 +183,7 @@ scenario::Scenario VariationOf(scenario::Scenario scenario, std::uint64_t number
       steps.push_back(*std::move(wider));
   }
   scenario.steps = std::move(steps);
-  if (scenario.manual_delivery) scenario.flexible->variation = number;
+  if (scenario.manual_delivery || scenario.manual_timers) scenario.flexible->variation = number;
   if (variator.Has("entropy", 40)) scenario.entropy_salt = number;
   if (variator.Has("latencies", 40)) scenario.network_salt = number;
   // A race that the network's jitter decided has no step, and a new round trip outlasts that
