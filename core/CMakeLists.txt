@@ -31,7 +31,7 @@ target_compile_options(stampede_core INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU,C
 # Apart from core, so that a library user who reads and writes no files does not get nlohmann/json.
 stampede_library(json PIC
   HEADERS
-    text/json.h text/json_scanner.h text/json_value.h text/setting_text.h wire/same_cluster.h
+    text/json.h text/json_scanner.h text/json_value.h text/json_writer.h text/setting_text.h wire/same_cluster.h
   SOURCES
     text/json.cc text/json_reader.cc text/json_scanner.cc text/json_writer.cc text/setting_text.cc
   DEPENDS stampede::core nlohmann_json::nlohmann_json)

@@ -1,8 +1,11 @@
+#include <algorithm>
 #include <array>
 #include <streambuf>
 #include <utility>
 
 #include "stampede/core/text/json.h"
+#include "stampede/core/text/json_scanner.h"
+#include "stampede/core/text/number_text.h"
 #include "stampede/core/text/plain_text.h"
 #include "stampede/core/text/suggest.h"
 #include "stampede/core/text/time_text.h"
@@ -44,6 +47,53 @@ absl::StatusOr<TracedFailure> ReadTracedFailure(const Json& line) {
   if (auto status = fields.Finish(); !status.ok()) return status;
   return failure;
 }
+
+// Most of a trace is the inputs, effects and states of its steps, which a replay does not read.
+// This checks a step's line without building their trees.
+class StepSkimmer {
+ public:
+  // The fields that TraceReader needs. Nothing if it is no step, or if ParseJson() has to say what
+  // is wrong with it.
+  std::optional<Json> Skim(std::string_view line) {
+    if (!line.starts_with(R"({"step":)")) return std::nullopt;
+    JsonScanner scanner(line);
+    keys_.clear();
+    fields_ = Json::object();
+    if (!SkipValue(scanner, 0) || !scanner.End()) return std::nullopt;
+    return std::move(fields_);
+  }
+
+ private:
+  bool SkipValue(JsonScanner& scanner, int depth) {
+    const std::string_view rest = scanner.Rest();
+    if (!rest.starts_with('{') && !rest.starts_with('[')) return !scanner.Value().empty();
+    if (depth == JsonScanner::kDeepest) return false;
+    const auto first = std::ssize(keys_);
+    for (bool more = scanner.Enter(rest[0]); more; more = scanner.Next(rest[0])) {
+      const std::string_view key = rest[0] == '{' ? keys_.emplace_back(scanner.Key()) : "";
+      const bool is_needed =
+          depth == 0 && (key == R"("step")" || key == R"("at")" || key == R"("fingerprint")");
+      if (!(is_needed ? Take(key, scanner.Value()) : SkipValue(scanner, depth + 1))) return false;
+    }
+    std::sort(keys_.begin() + first, keys_.end(), [](std::string_view a, std::string_view b) {
+      return a.size() != b.size() ? a.size() < b.size() : a < b;
+    });
+    const bool has_duplicate =
+        std::adjacent_find(keys_.begin() + first, keys_.end()) != keys_.end();
+    keys_.erase(keys_.begin() + first, keys_.end());
+    return !has_duplicate;
+  }
+
+  bool Take(std::string_view key, std::string_view value) {
+    Json& field = fields_[Unquoted(key)];
+    if (value.starts_with('"')) field = Unquoted(value);
+    if (const auto number = internal::ParseNumber<std::uint64_t>(value)) field = *number;
+    return !field.is_null();
+  }
+
+  std::vector<std::string_view> keys_;  // of the objects that are open
+  Json fields_;
+};
 
 // Parses a command line of a trace, and keeps the first error.
 class CommandReader {
@@ -200,7 +250,9 @@ class TraceReader {
       return absl::OkStatus();  // an editor's
     if (ended_)
       return AtLine(number_, absl::InvalidArgumentError("there is more after the end line"));
-    auto json = ParseJson(line);
+    std::optional<Json> step = skimmer_.Skim(line);
+    absl::StatusOr<Json> json =
+        step.has_value() ? absl::StatusOr<Json>(*std::move(step)) : ParseJson(line);
     if (!json.ok() && is_last && number_ > 1) {
       return absl::InvalidArgumentError("the trace is truncated in line " +
                                         std::to_string(number_) +
@@ -401,6 +453,7 @@ class TraceReader {
 
   const Vocabulary vocabulary_;
   const bool lines_;  // whether to keep the text of step lines
+  StepSkimmer skimmer_;
   Trace trace_;
   NodeSlots slots_;
   std::size_t number_ = 0;  // the current line number
@@ -501,7 +554,8 @@ class internal::TraceCheck::Buffer final : public std::streambuf {
       const std::size_t end = text.find('\n');
       line_ += text.substr(0, end);
       if (end == std::string_view::npos) break;
-      status_ = reader_.Add(std::exchange(line_, {}), /*is_last=*/false);
+      status_ = reader_.Add(line_, /*is_last=*/false);
+      line_.clear();
       text.remove_prefix(end + 1);
     }
     return count;

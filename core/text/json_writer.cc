@@ -1,7 +1,6 @@
 // The ValueWriters that make JSON: as a tree, and as text.
-#include <algorithm>
-#include <array>
-#include <charconv>
+#include "stampede/core/text/json_writer.h"
+
 #include <cmath>
 #include <cstdint>
 #include <string>
@@ -13,9 +12,6 @@
 
 namespace stampede::internal {
 namespace {
-
-// Other readers keep numbers as doubles, so integers beyond this are written as strings.
-constexpr std::int64_t kExact = std::int64_t{1} << 53;
 
 // JSON has no number for these: "inf", "-inf", "nan" and "-nan" are strings.
 Json JsonOfDouble(double value) {
@@ -29,10 +25,10 @@ class JsonWriter final : public ValueWriter {
   void Null() override { Put(nullptr); }
   void Bool(bool value) override { Put(value); }
   void Signed(std::int64_t value) override {
-    Put(value < -kExact || value > kExact ? Json(std::to_string(value)) : Json(value));
+    Put(value < -kExactInJson || value > kExactInJson ? Json(std::to_string(value)) : Json(value));
   }
   void Unsigned(std::uint64_t value) override {
-    Put(value > std::uint64_t{kExact} ? Json(std::to_string(value)) : Json(value));
+    Put(value > std::uint64_t{kExactInJson} ? Json(std::to_string(value)) : Json(value));
   }
   void Double(double value) override { Put(JsonOfDouble(value)); }
   void String(std::string_view value) override { Put(std::string(value)); }
@@ -68,73 +64,16 @@ class JsonWriter final : public ValueWriter {
   bool next_is_key_ = false;
 };
 
-// Writes what JsonLine() makes of a JsonWriter's tree. Traces and reports write every state of a
-// run, and a tree takes ten times as long.
-class JsonTextWriter final : public ValueWriter {
- public:
-  std::string Take() && { return std::move(text_); }
-
-  void Null() override { Put("null", false); }
-  void Bool(bool value) override { Put(value ? "true" : "false", false); }
-  void Signed(std::int64_t value) override { PutNumber(value, value < -kExact || value > kExact); }
-  void Unsigned(std::uint64_t value) override { PutNumber(value, value > std::uint64_t{kExact}); }
-  void Double(double value) override { Put(JsonLine(JsonOfDouble(value)), false); }
-  void String(std::string_view value) override {
-    const auto is_plain = [](char letter) {
-      const auto byte = static_cast<unsigned char>(letter);
-      return byte >= 0x20 && byte < 0x7F && letter != '"' && letter != '\\';
-    };
-    if (std::all_of(value.begin(), value.end(), is_plain)) return Put(value, true);
-    const std::string quoted = JsonLine(Json(std::string(value)));
-    Put(std::string_view(quoted).substr(1, quoted.size() - 2), true);
-  }
-  void Node(NodeId value) override { Put(value.ToString(), true); }
-
-  void BeginList() override { Begin("[", ']'); }
-  void BeginObject() override { Begin("{", '}'); }
-  void Key(std::string_view name) override {
-    NextIsKey();
-    String(name);
-  }
-  void NextIsKey() override { next_is_key_ = true; }
-  void BeginAlternative(std::string_view name, std::size_t index) override {
-    BeginObject();
-    name.empty() ? Key(std::to_string(index)) : Key(name);
-  }
-  void End() override {
-    text_ += closers_.back();
-    closers_.pop_back();
-    needs_comma_ = true;
-  }
-
- private:
-  template <class Number>
-  void PutNumber(Number value, bool quoted) {
-    std::array<char, 24> digits{};
-    const char* end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-    Put({digits.data(), static_cast<std::size_t>(end - digits.data())}, quoted);
-  }
-  void Put(std::string_view value, bool quoted) {
-    const bool is_key = std::exchange(next_is_key_, false);
-    if (std::exchange(needs_comma_, !is_key)) text_ += ',';
-    if (quoted || is_key) text_ += '"';
-    text_ += value;
-    if (quoted || is_key) text_ += '"';
-    if (is_key) text_ += ':';
-  }
-  void Begin(std::string_view opener, char closer) {
-    Put(opener, false);
-    closers_ += closer;
-    needs_comma_ = false;
-  }
-
-  std::string text_;
-  std::string closers_;  // of the lists and objects that are open
-  bool needs_comma_ = false;
-  bool next_is_key_ = false;
-};
-
 }  // namespace
+
+void JsonTextWriter::Double(double value) {
+  Put(JsonLine(JsonOfDouble(value)), false);
+}
+
+void JsonTextWriter::PutEscaped(std::string_view value) {
+  const std::string quoted = JsonLine(Json(std::string(value)));
+  Put(std::string_view(quoted).substr(1, quoted.size() - 2), true);
+}
 
 Json WrittenJson(absl::FunctionRef<void(ValueWriter&)> write) {
   JsonWriter writer;

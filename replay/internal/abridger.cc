@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "stampede/core/fingerprint.h"
 #include "stampede/core/text/json.h"
+#include "stampede/core/text/json_writer.h"
 
 namespace stampede::internal {
 namespace abridging {
@@ -132,6 +133,7 @@ struct LinePart {
   std::uint64_t place = 0;  // the node, its peer, and all keys and indices on the way
   std::uint64_t shape = 0;  // only the node and the names of fields
   bool stays_whole = false;
+  bool has_marks = false;  // it or a part of it is printed with "$kept", however short it is
   // Of a log that the reader keeps. The text has only the entries after the `known` ones.
   std::uint64_t kept_as = 0;
   Stretch known = {};
@@ -186,7 +188,8 @@ class Writer final : public ValueWriter {
     Open& top = open_.back();
     if (top.count == 0) top.is_edit = name == "put" || name == "set" || name == "append";
     top.is_struct = true;
-    key_ = TextOf(name) + ':';
+    key_.assign(TextOf(name)) += ':';
+    if (name == "$kept") MarkOpenParts();
   }
   void NextIsKey() override { next_is_key_ = true; }
   void End() override {
@@ -215,6 +218,7 @@ class Writer final : public ValueWriter {
     }
     if (log != nullptr) {
       for (const Open& open : open_) memory_.parts[open.part].stays_whole = true;
+      MarkOpenParts();
       part.kept_as = log->number;
       if (std::exchange(log->is_kept, true)) part.known = {first - log->first, known};
       for (; log->first < first; ++log->first) log->chains.pop_front();
@@ -237,9 +241,12 @@ class Writer final : public ValueWriter {
     bool is_edit = false;  // a write to a table or field, whose name and key come before its value
   };
 
+  // Valid until the next call.
   template <class T>
-  static std::string TextOf(const T& leaf) {
-    return WrittenAsText([&](ValueWriter& out) { WriteValue(out, leaf); });
+  std::string_view TextOf(const T& leaf) {
+    leaf_.Clear();
+    WriteValue(leaf_, leaf);
+    return leaf_.text();
   }
 
   // How many of the entries from `first` on `log` has.
@@ -259,18 +266,23 @@ class Writer final : public ValueWriter {
     return low - first;
   }
 
-  std::size_t Start() {
+  void MarkOpenParts() {
+    for (const Open& open : open_) memory_.parts[open.part].has_marks = true;
+  }
+
+  // Only a value that may be abridged, or that has such parts, `needs_place`.
+  std::size_t Start(bool needs_place) {
     std::string& text = memory_.text;
     LinePart part{.place = step_.node.code(), .shape = step_.node.code()};
-    if (!open_.empty()) {
-      Open& top = open_.back();
+    if (!open_.empty() && needs_place) {
+      const Open& top = open_.back();
       const std::uint64_t name = top.is_effects ? step_.effects[top.count].to.code()
                                  : key_.empty() ? top.count
                                                 : Fingerprint(key_);
       part.place = Mix(top.place + 1, name);
       part.shape = Mix(memory_.parts[top.part].shape + 1, top.is_struct ? name : 0);
-      if (top.count++ > 0) text += ',';
     }
+    if (!open_.empty() && open_.back().count++ > 0) text += ',';
     part.begin = text.size();
     text += key_;
     part.value = text.size();
@@ -289,7 +301,7 @@ class Writer final : public ValueWriter {
   }
   void Begin(char opener) {
     const bool is_effects = open_.size() == 1 && key_ == "\"effects\":";
-    const std::size_t part = Start();
+    const std::size_t part = Start(/*needs_place=*/true);
     memory_.text += opener;
     open_.push_back({.part = part, .place = memory_.parts[part].place, .is_effects = is_effects});
   }
@@ -297,15 +309,17 @@ class Writer final : public ValueWriter {
     if (std::exchange(next_is_key_, false)) {
       const std::string_view quote = text.starts_with('"') ? "" : "\"";
       key_.assign(quote).append(text).append(quote) += ':';
+      if (text == "\"$kept\"") MarkOpenParts();
       return;
     }
-    const std::size_t part = Start();
+    const std::size_t part = Start(text.size() >= kLongValue);
     memory_.text += text;
     Finish(part);
   }
 
   Memory& memory_;
   const StepView& step_;
+  JsonTextWriter leaf_;
   std::vector<Open> open_;
   std::string key_;  // of the next value, as it stands before it
   bool next_is_key_ = false;
@@ -314,7 +328,7 @@ class Writer final : public ValueWriter {
 // Prints what the Writer has noted, with references in place of repetitions.
 class Printer {
  public:
-  explicit Printer(Memory& memory) : memory_(memory) {}
+  explicit Printer(Memory& memory) : memory_(memory) { line_.reserve(memory.text.size()); }
 
   std::string Take() && { return std::move(line_); }
 
@@ -325,7 +339,7 @@ class Printer {
     const std::string_view text = Between(part.value, part.end);
     const bool is_long =
         text.size() >= kLongValue && !part.stays_whole && nested_ < kMostNestedAbridgements;
-    if (text.front() != '[' && text.front() != '{' && !is_long) return void(line_ += text);
+    if (text.size() < kLongValue && !part.has_marks) return void(line_ += text);
     Content content{text.front()};
     for (std::size_t i = number + 1; i < part.next; i = memory_.parts[i].next)
       content.parts.push_back(i);
