@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/core/text/json.h"
 #include "stampede/replay/behavior_difference.h"
+#include "stampede/replay/driver/step_text.h"
 #include "stampede/replay/internal/expander.h"
 #include "stampede/replay/internal/json_difference.h"
 #include "stampede/replay/trace.h"
@@ -54,7 +55,7 @@ std::optional<std::pair<std::string, std::string>> DecisionOf(const Json& json) 
   for (const char* key : {"message", "release", "window", "crash", "entropy"}) {
     if (!json.contains(key)) continue;
     Json rest = json;
-    rest.erase(key);
+    for (const char* other : {key, "node_name", "from_name", "to_name"}) rest.erase(other);
     return std::pair(std::string(key) + " " + JsonLine(json[key]), JsonLine(rest));
   }
   return std::nullopt;
@@ -68,6 +69,7 @@ absl::Status AddStep(Json& json, internal::Expander& expander, NamedTrace& run) 
   std::optional<Json> state;
   if (json.contains("state")) state = std::move(json["state"]);
   for (const char* key : {"step", "at", "because", "fingerprint", "state"}) json.erase(key);
+  EraseNamesOfPeers(json);
   if (json.contains("input") && json["input"].is_object()) json["input"].erase("now");
   const auto fields = expander.Expand(json);
   if (!fields.ok()) return fields.status();

@@ -44,6 +44,7 @@ absl::StatusOr<TracedFailure> ReadTracedFailure(const Json& line) {
   fields.Get("guarantees", failure.guarantees);
   internal::ReadLimits(fields, failure.limits);
   fields.Get("scenario", failure.scenario);
+  fields.Find("node_name");  // only for people
   if (auto status = fields.Finish(); !status.ok()) return status;
   return failure;
 }
@@ -365,7 +366,7 @@ class TraceReader {
   void ReadMessageFault(const Json& json) {
     const MessageName name = Message(json["message"]);
     Json fields = json;
-    fields.erase("message");
+    for (const char* key : {"message", "from_name", "to_name"}) fields.erase(key);
     MessageFault fault;
     Keep(FromJson(fields, fault));
     if (fault.delay < Duration() || fault.copy_delay < Duration() || fault.delay > kMaxDuration ||

@@ -108,8 +108,11 @@ void TraceWriter::Begin(const RunSpec& spec, const TraceOrigin& origin) {
   if (!spec.disabled.empty()) header["disable"] = spec.disabled;
   header["cluster"] = {
       {"replicas", spec.replicas}, {"clients", spec.clients}, {"config", *ParseJson(spec.config)}};
-  if (Json groups = GroupSizesToJson(spec.layout(vocabulary_)); !groups.empty())
+  layout_ = spec.layout(vocabulary_);
+  if (Json groups = GroupSizesToJson(layout_); !groups.empty())
     header["cluster"]["groups"] = groups;
+  for (std::uint16_t i = 0; layout_.is_declared() && i < spec.replicas; ++i)
+    header["node_names"][NodeId::Replica(i).ToString()] = layout_.NameOf(NodeId::Replica(i));
   if (!spec.knobs.empty()) header["cluster"]["knobs"] = spec.knobs;
   if (!spec.disks.empty()) header["disks"] = *ParseJson(spec.disks);
   header["settings"] = ToJson(spec.settings);
@@ -126,7 +129,9 @@ void TraceWriter::OnStep(const StepView& step) {
     Write(JsonLine(Json{{"entropy", ShowInputName(step.cause.packed_name, vocabulary_)},
                         {"bits", ToJson(step.entropy)}}));
   }
-  const auto write = [&](internal::ValueWriter& out) { StepText(step).Write(states_, out); };
+  const auto write = [&](internal::ValueWriter& out) {
+    StepText(step).Write(states_, layout_.is_declared(), out);
+  };
   Write(whole_values_ ? internal::WrittenAsText(write) : abridger_.Line(step, write));
 }
 
@@ -138,12 +143,12 @@ void TraceWriter::OnSent(const MessageName& name, const MessageFault& fault, Tim
   if (fault.duplicate) json["duplicate"] = true;
   if (fault.delay != Duration()) json["delay"] = ToJson(fault.delay);
   if (fault.copy_delay != Duration()) json["copy_delay"] = ToJson(fault.copy_delay);
-  Write(JsonLine(json));
+  WriteAbout(name, std::move(json));
 }
 
 void TraceWriter::OnLost(const MessageName& name, Loss why) {
   if (why == Loss::kDropped) return;
-  Write(JsonLine(Json{{"lost", ShowName(name, vocabulary_)}, {"why", std::string(EnumName(why))}}));
+  WriteAbout(name, {{"lost", ShowName(name, vocabulary_)}, {"why", std::string(EnumName(why))}});
 }
 
 void TraceWriter::OnReleased(const MessageName& name, const ReleasePoint& point) {
@@ -154,7 +159,7 @@ void TraceWriter::OnReleased(const MessageName& name, const ReleasePoint& point)
   } else {
     json["in_window"] = ToJson(point.window);
   }
-  Write(JsonLine(json));
+  WriteAbout(name, std::move(json));
 }
 
 void TraceWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
@@ -165,7 +170,9 @@ void TraceWriter::OnWindow(std::uint64_t window, const FaultState& faults) {
 }
 
 void TraceWriter::OnCrashPlanned(const CrashPoint& crash) {
-  Write(JsonLine(Json{{"crash", ToJson(crash)}, {"in_window", ToJson(window_)}}));
+  Json json = {{"crash", ToJson(crash)}, {"in_window", ToJson(window_)}};
+  AddName("node_name", crash.node, json);
+  Write(JsonLine(json));
 }
 
 void TraceWriter::OnCommand(const Command& command, Time now) {
@@ -174,7 +181,13 @@ void TraceWriter::OnCommand(const Command& command, Time now) {
   Json json = internal::Visit(CommandWriter(vocabulary_), command);
   json["at"] = ToJson(now);
   json["after_step"] = ToJson(step_);
-  Write(JsonLine(json));
+  internal::Visit(
+      [&](const auto& one) {
+        if constexpr (requires { one.node; }) AddName("node_name", one.node, json);
+        if constexpr (requires { one.message; }) return WriteAbout(one.message, std::move(json));
+        Write(JsonLine(json));
+      },
+      command);
 }
 
 void TraceWriter::OnHeal(const FaultState& lasting) {
@@ -186,6 +199,7 @@ void TraceWriter::OnHeal(const FaultState& lasting) {
 void TraceWriter::End(const RunOutcome& outcome, const std::string& scenario) {
   if (outcome.violation.has_value()) {
     Json line = {{"violation", ToJson(*outcome.violation)}};
+    AddName("node_name", outcome.violation->node, line);
     if (outcome.guarantees.has_value()) line["guarantees"] = ToJson(*outcome.guarantees);
     internal::WriteLimits(internal::LimitsToStore(outcome.violation->invariant), line);
     if (!scenario.empty()) line["scenario"] = scenario;
@@ -197,6 +211,16 @@ void TraceWriter::End(const RunOutcome& outcome, const std::string& scenario) {
   end["digest"] = std::to_string(digest_.value());
   Write(JsonLine(Json{{"end", end}}));
   out_.flush();
+}
+
+void TraceWriter::AddName(const char* key, NodeId node, Json& line) const {
+  if (layout_.is_declared()) line[key] = layout_.NameOf(node);
+}
+
+void TraceWriter::WriteAbout(const MessageName& message, Json line) {
+  AddName("from_name", message.from, line);
+  AddName("to_name", message.to, line);
+  Write(JsonLine(line));
 }
 
 void TraceWriter::Write(const std::string& line) {

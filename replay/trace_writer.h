@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "nlohmann/json_fwd.hpp"
 #include "stampede/core/hash.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/internal/abridger.h"
@@ -47,11 +48,15 @@ class TraceWriter final : public RunObserver {
 
  private:
   void Write(const std::string& line);
+  // With a layout, these add the names that nodes have in it.
+  void AddName(const char* key, NodeId node, nlohmann::ordered_json& line) const;
+  void WriteAbout(const MessageName& message, nlohmann::ordered_json line);
 
   std::ostream& out_;
   const Vocabulary vocabulary_;
   const bool states_;
   const bool whole_values_;
+  ClusterLayout layout_;
   std::uint64_t step_ = 0;
   bool idles_ = false;  // what the World then does follows from its settings, and is no decision
   std::uint64_t window_ = 0;

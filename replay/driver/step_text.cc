@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "stampede/core/text/json.h"
 #include "stampede/core/text/time_text.h"
 #include "stampede/core/values/value_writer.h"
 #include "stampede/sim/check_marks.h"
@@ -38,7 +39,7 @@ void WriteSummary(ValueWriter& out, const ReplicaSummary& summary) {
 }
 
 void WriteEffectOfStep(const internal::AnyValues& values, const AnyNodes& nodes, std::size_t number,
-                       ValueWriter& out) {
+                       bool with_names, ValueWriter& out) {
   const Effect& effect = nodes.turn().effects()[number];
   out.BeginObject();
   out.Key(EnumName(effect.kind));
@@ -46,6 +47,8 @@ void WriteEffectOfStep(const internal::AnyValues& values, const AnyNodes& nodes,
     case EffectKind::kSend:
       values.WriteEffect(nodes, number, out);
       WriteField(out, "to", effect.to);
+      if (with_names && nodes.slots().Exists(effect.to))
+        WriteField(out, "to_name", nodes.layout().NameOf(effect.to));
       if (effect.at_once) WriteField(out, "at_once", true);
       break;
     case EffectKind::kSetTimer:
@@ -70,7 +73,7 @@ void WriteEffectOfStep(const internal::AnyValues& values, const AnyNodes& nodes,
 
 }  // namespace
 
-void StepText::Write(bool with_state, ValueWriter& out) const {
+void StepText::Write(bool with_state, bool with_names, ValueWriter& out) const {
   out.BeginObject();
   WriteField(out, "step", step_.step);
   WriteField(out, "at", step_.at);
@@ -78,12 +81,16 @@ void StepText::Write(bool with_state, ValueWriter& out) const {
   if (nodes_.layout().is_declared())
     WriteField(out, "node_name", nodes_.layout().NameOf(step_.node));
   WriteField(out, "name", ShowInputName(step_.cause.packed_name, nodes_.facts().vocabulary));
+  if (with_names && step_.input == InputKind::kReceive)
+    WriteField(out, "from_name",
+               nodes_.layout().NameOf(MessageName::Unpack(step_.cause.packed_name).from));
   if (step_.cause.step != 0) WriteField(out, "because", step_.cause.step);
   out.Key("input");
   values_.WriteInput(nodes_, out);
   out.Key("effects");
   out.BeginList();
-  for (std::size_t i = 0; i < step_.effects.size(); ++i) WriteEffectOfStep(values_, nodes_, i, out);
+  for (std::size_t i = 0; i < step_.effects.size(); ++i)
+    WriteEffectOfStep(values_, nodes_, i, with_names, out);
   out.End();
   std::vector<std::string_view> marks;
   for (const std::uint8_t mark : step_.marks) marks.push_back(nodes_.facts().marks[mark]);
@@ -101,7 +108,8 @@ void StepText::Write(bool with_state, ValueWriter& out) const {
 }
 
 std::string StepText::TraceLine() const {
-  return WrittenAsText([&](ValueWriter& out) { Write(/*with_state=*/false, out); });
+  return WrittenAsText(
+      [&](ValueWriter& out) { Write(/*with_state=*/false, /*with_names=*/false, out); });
 }
 
 std::string StepText::Show() const {
@@ -172,6 +180,15 @@ std::string StepText::Operation() const {
 std::string StepText::State() const {
   return WrittenAsText(
       [this](ValueWriter& out) { values_.WriteState(nodes_, nodes_.turn().node, out); });
+}
+
+void EraseNamesOfPeers(Json& step) {
+  if (!step.is_object()) return;
+  step.erase("from_name");
+  if (!step.contains("effects") || !step["effects"].is_array()) return;
+  for (Json& effect : step["effects"]) {
+    if (effect.is_object()) effect.erase("to_name");
+  }
 }
 
 }  // namespace stampede

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "nlohmann/json_fwd.hpp"
 #include "stampede/sim/engine/checked_run.h"
 
 namespace stampede {
@@ -18,7 +19,8 @@ class StepText {
 
   std::string TraceLine() const;  // JSON
   // Writes what TraceLine() returns, and the node's state as its last field if `with_state`.
-  void Write(bool with_state, internal::ValueWriter& out) const;
+  // `with_names` adds the names that its sender and receivers have in a layout.
+  void Write(bool with_state, bool with_names, internal::ValueWriter& out) const;
   // Its input, sends, writes, syncs, answers, marks and log lines.
   std::string Show() const;
   // The content of the message or timer without its type, or the operation.
@@ -43,6 +45,9 @@ class StepText {
   const internal::AnyValues& values_;
   const AnyNodes& nodes_;
 };
+
+// Removes what `with_names` adds to a step's line, so that it can be compared with any other.
+void EraseNamesOfPeers(nlohmann::ordered_json& step);
 
 }  // namespace stampede
 

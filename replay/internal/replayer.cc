@@ -125,6 +125,9 @@ std::string Difference(const std::string& recorded, const StepView& step) {
   MigrateTraceLine(*then);
   Json now = *ParseJson(StepText(step).TraceLine());
   if (then->contains("state")) now["state"] = *ParseJson(StepText(step).State());
+  EraseNamesOfPeers(*then);
+  then->erase("because");  // an earlier release may name another step
+  now.erase("because");
   then->erase("fingerprint");
   now.erase("fingerprint");
   std::string text;
