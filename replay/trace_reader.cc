@@ -58,8 +58,7 @@ class StepSkimmer {
   std::optional<Json> Skim(std::string_view line) {
     if (!line.starts_with(R"({"step":)")) return std::nullopt;
     JsonScanner scanner(line);
-    keys_.clear();
-    fields_ = Json::object();
+
     if (!SkipValue(scanner, 0) || !scanner.End()) return std::nullopt;
     return std::move(fields_);
   }
@@ -93,7 +92,7 @@ class StepSkimmer {
   }
 
   std::vector<std::string_view> keys_;  // of the objects that are open
-  Json fields_;
+  Json fields_ = Json::object();
 };
 
 // Parses a command line of a trace, and keeps the first error.
@@ -251,7 +250,7 @@ class TraceReader {
       return absl::OkStatus();  // an editor's
     if (ended_)
       return AtLine(number_, absl::InvalidArgumentError("there is more after the end line"));
-    std::optional<Json> step = skimmer_.Skim(line);
+    std::optional<Json> step = StepSkimmer().Skim(line);
     absl::StatusOr<Json> json =
         step.has_value() ? absl::StatusOr<Json>(*std::move(step)) : ParseJson(line);
     if (!json.ok() && is_last && number_ > 1) {
@@ -454,7 +453,6 @@ class TraceReader {
 
   const Vocabulary vocabulary_;
   const bool lines_;  // whether to keep the text of step lines
-  StepSkimmer skimmer_;
   Trace trace_;
   NodeSlots slots_;
   std::size_t number_ = 0;  // the current line number
