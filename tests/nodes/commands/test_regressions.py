@@ -521,3 +521,46 @@ def test_a_drop_of_every_message_ends_after_its_span():
     scenario = {"protocol": "vsr", "steps": steps, "expect": "pass"}
     code, said = stampede("run", "-", stdin=json.dumps(scenario))
     assert code == 0, said
+
+
+# r0 sends again after PATIENCE ticks, or after a further timer. r1 must not count that twice.
+TICKS = """
+import os, stampede
+PATIENCE = int(os.environ["PATIENCE"])
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.ticks = self.total = 0
+        if self.env.id == 0:
+            self.env.send(1, "Add")
+            self.env.set_timer("tick", 0.01)
+
+    def on_timer(self, timer):
+        self.ticks += 1
+        self.env.set_timer("tick", 0.01)
+        if self.ticks == PATIENCE and os.environ["BACKOFF"]:
+            self.env.set_timer("backoff", 0.001)
+        elif self.ticks == PATIENCE or timer.name == "backoff":
+            self.env.send(1, "Add")
+
+    def on_message(self, message):
+        self.total += 1
+        self.env.check(self.total == 1, "it adds once")
+
+stampede.serve(Node, name="t", messages=["Add"], timers=["tick", "backoff"],
+               faults=stampede.Faults(crashes=0, restarts=False))
+"""
+
+
+@pytest.mark.parametrize("patience, backoff", [("5", ""), ("1", "yes")])
+def test_manual_timers_follow_a_longer_timeout_under_automatic_delivery(tmp_path, patience, backoff):
+    (tmp_path / "node.py").write_text(TICKS)
+    test = SCHEDULE | {"protocol": "t", "network": {}, "version": 3, "flexible": True}
+    test |= {"steps": [{"fire": "tick r0"}, {"run": "2ms"}], "ends_exactly": True}
+    test["finding"] = {"violates": "it adds once"}
+    (tmp_path / "test.json").write_text(json.dumps(test))
+    edit = {"PATIENCE": patience, "BACKOFF": backoff}
+    code, said = stampede("run", "test.json", "--search=none", node=NODE, cwd=tmp_path, env=edit)
+    assert code == 0, said
+    code, said = stampede("run", "test.json", "--search=near", node=NODE, cwd=tmp_path, env=edit)
+    assert code == 1 and "variation:" in said, said

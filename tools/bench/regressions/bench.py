@@ -24,8 +24,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 OF_ALL = "longer shorter field heartbeat round-trip reordered"
 EDITS = {
-    "election": f"{OF_ALL} split-reply moved renamed",
-    "synod": f"{OF_ALL} split-reply moved renamed",
+    "election": f"{OF_ALL} more-ticks split-reply moved renamed",
+    "synod": f"{OF_ALL} more-ticks split-reply moved renamed",
     "service": OF_ALL,
     "race": "log-line renamed-function unoptimized",
 }

@@ -69,8 +69,9 @@ struct Election {
     std::optional<NodeId> leader;
     std::vector<NodeId> votes;
     LocalTime deadline;
+    int late_ticks = 0;
     SyncToken syncs;
-    STAMPEDE_FIELDS(Replica, saved, leader, votes, deadline, syncs)
+    STAMPEDE_FIELDS(Replica, saved, leader, votes, deadline, late_ticks, syncs)
   };
   using Now = StepContext<Election>;
   using Out = Effects<Election>;
@@ -90,6 +91,7 @@ struct Election {
   static void Wait(const Now& now, Replica& self) {
     const int timeout = kEdit == "longer" ? 120 : kEdit == "shorter" ? 80 : 100;
     self.deadline = now.now + Milliseconds(timeout + static_cast<int>(now.entropy % 50));
+    self.late_ticks = 0;
   }
   static void Save(Replica& self, Out& out, bool syncs) {
     out.Write(self.saved);
@@ -116,6 +118,7 @@ struct Election {
     out.SetTimer(Timer::kTick, Milliseconds(20));
     if (self.leader == now.self) return Broadcast(now, Heartbeat{self.saved.term}, out);
     if (now.now < self.deadline || (kEdit == "moved" && now.self.index() == 0)) return;
+    if (kEdit == "more-ticks" && ++self.late_ticks <= 2) return;
     Wait(now, self);
     Enter(self.saved.term + 1, self);
     self.saved.vote = now.self;

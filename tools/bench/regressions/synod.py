@@ -20,6 +20,7 @@ class Synod(stampede.Node):
             self.env.disk.sync()
         self.ballot, self.value, self.awaits = 0, 0, ""
         self.replies: dict[int, list[int]] = {}
+        self.ticks = 0
         if EDIT != "moved" or self.env.id != 0:
             self.env.set_timer("propose", TIMEOUT * random.uniform(0.1, 1))
         if EDIT == "heartbeat":
@@ -41,6 +42,9 @@ class Synod(stampede.Node):
         if timer.name == "beat":
             self.env.set_timer("beat", 0.03)
             return self.broadcast("Beat")
+        self.ticks += 1
+        if EDIT == "more-ticks" and self.ticks % 3 != 0:
+            return self.env.set_timer("propose", TIMEOUT / 10)
         self.saved["round"] += 1
         self.save()
         self.ballot = self.saved["round"] * 10 + self.env.id
