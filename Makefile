@@ -229,7 +229,6 @@ bench: build
 	build/release/bench/witness_benchmark
 	build/release/bench/stateright/stateright_compare
 	@tools/install-dependencies.sh bench
-	tools/bench_nodes.sh build/release/cli/stampede
 	@tools/install-dependencies.sh nodes
 	tools/bench_binaries.sh build/release/cli/stampede
 	tools/bench_speed.sh build/release/cli/stampede

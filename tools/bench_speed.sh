@@ -97,3 +97,11 @@ jq -r 'to_entries[] | "\(.key) \(.value.commit) \(.value.options)"' tools/bench/
       'NR == 3 { printf "| %s | %.1f | %s: %.2f |", protocol, $2, commit, $1 }'
     split_by_part "$present" "$protocol"
   done
+
+# The table of all interfaces is against the commit whose manual users' programs follow.
+build_commit 41c90fad
+for tree in . build/baseline/41c90fad; do
+  cmake --build "$tree/build/release" -j "$(nproc)" >&2
+  cmake --install "$tree/build/release" --prefix "$tree/build/installed" >/dev/null
+done
+tools/bench/interfaces.py build/installed build/baseline/41c90fad/build/installed

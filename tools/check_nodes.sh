@@ -25,7 +25,7 @@ mapfile -t python < <(git ls-files --cached --others --exclude-standard '*.py')
 "$ruff" format --no-cache --quiet --diff --config ruff.toml "${python[@]}"
 # Tests need no annotations. Files that are called node.py take a call each.
 typed() { MYPYPATH=python mypy --strict --ignore-missing-imports --no-error-summary --cache-dir build/mypy "$@"; }
-typed python/stampede tools/bench/nodes/*.py examples/pysyncobj/*.py
+typed python/stampede examples/pysyncobj/*.py
 typed app/cli/templates/python/node.py
 typed examples/multi-paxos/node.py
 typed tests/nodes/maelstrom/node.py
@@ -35,13 +35,12 @@ for client in app/cli/templates/binary examples/redis; do typed --disable-error-
 for client in examples/{etcd,nats,postgresql,raft-service,rust-tokio,trophies/*}/client.py examples/etcd/revisions.py; do typed "$client"; done
 typed examples/cluster/*.py examples/five-systems/*.py tests/ways/store.py tools/{check_skips,contract,lint,make_wheel,slowest_tests}.py
 typed tools/bench/findings/*.py tools/bench/findings/subjects/*.py
-typed tools/bench/{baseline,mutants,service_hunts}.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
+typed tools/bench/{baseline,interfaces,mutants,service_hunts}.py tools/bench/regressions/*.py tools/bench/regressions/service/*.py
 typed --disable-error-code import examples/payments/*.py
 
 unformatted=$(git ls-files --cached --others --exclude-standard '*.go' | xargs gofmt -l)
 [[ -z $unformatted ]] || { echo "gofmt would change: $unformatted" >&2; exit 1; }
 (cd go && go vet ./...)
-(cd tools/bench/nodes && go vet .)
 (cd tests/ways/go && go vet ./...)
 (cd tests/nodes/go && go vet .)
 (cd tests/nodes/binaries/go && go vet .)
