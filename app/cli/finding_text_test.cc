@@ -139,10 +139,9 @@ TEST(FindingText, OfALongRunIsFoldedAndShowsALoopOnce) {
     for (int seed = 1; seed <= 3; ++seed) {
       const std::string out =
           HuntOfDefect(std::string(defect) + " --no-shrink --replicas 7", seed).out;
-      // Each crash keeps its row, and with it the row of a gap.
-      const std::string rest =
-          std::regex_replace(PartOf(out, "VIOLATION", "Found by"),
-                             std::regex("\n( +\\.\\.\\..*\n)?  ! .* crashes.*"), "");
+      // Each crash keeps its row.
+      const std::string rest = std::regex_replace(PartOf(out, "VIOLATION", "Found by"),
+                                                  std::regex("\n  ! .* crashes.*"), "");
       EXPECT_LE(std::ranges::count(rest, '\n'), 250) << out;
       const std::string loop = PartOf(out, "These steps repeat", "Not shown");
       EXPECT_LE(std::ranges::count(loop, '\n'), 35) << out;
@@ -186,7 +185,6 @@ std::uint64_t SumOf(const std::string& text, const std::string& pattern) {
 struct PrintedTimeline {
   explicit PrintedTimeline(const std::string& out) {
     const std::regex row("^  ([ !x]) +([0-9]+) +([0-9.]+ )?[rc][0-9]+ .*");
-    const std::regex gap(" +\\.\\.\\. .*");
     const std::size_t head = out.rfind('\n', out.find("    step ")) + 1;
     const std::string table = out.substr(head, out.find("\n\n", head) - head);
     const std::size_t event_column = table.find("event");
@@ -211,13 +209,10 @@ struct PrintedTimeline {
       } else if (line.starts_with("  !")) {
         ++faults_between_steps;
         crashes += line.find(" crashes") != std::string::npos ? 1U : 0U;
-      } else if (std::regex_match(line, gap)) {
-        steps_in_gaps += SumOf(line, "([0-9,]+) steps?\\b");
-        faults_in_gaps += SumOf(line, "([0-9,]+) faults?\\b");
       } else if (line.starts_with("  Not shown")) {
         routine = SumOf(line, "([0-9,]+) boot");
         counted_steps = routine + SumOf(line, "([0-9,]+) [a-z]+ step");
-        counted_faults = SumOf(line, "([0-9,]+) similar fault");
+        counted_faults = SumOf(line, "([0-9,]+) fault");
       }
     }
   }
@@ -247,8 +242,6 @@ struct PrintedTimeline {
   std::map<std::uint64_t, std::string> events;  // by step
   std::uint64_t faults_between_steps = 0;
   std::uint64_t crashes = 0;
-  std::uint64_t steps_in_gaps = 0;
-  std::uint64_t faults_in_gaps = 0;
   std::uint64_t routine = 0;
   std::uint64_t counted_steps = 0;
   std::uint64_t counted_faults = 0;
@@ -288,10 +281,7 @@ TEST_P(AccountingTest, EachStepAndFaultIsPrintedOrCounted) {
     EXPECT_EQ(shown.steps.size() + shown.counted_steps, steps.size()) << replay;
     EXPECT_EQ(shown.Faults() + shown.counted_faults, whole.Faults()) << replay;
     EXPECT_EQ(shown.crashes, whole.crashes) << replay;
-    // Only boots and syncs are left out without a mark at their place.
-    EXPECT_GE(shown.steps_in_gaps + shown.routine, shown.counted_steps) << replay;
-    EXPECT_EQ(shown.faults_in_gaps, shown.counted_faults) << replay;
-    folded += shown.steps_in_gaps;
+    folded += shown.counted_steps - shown.routine;
     all_losses += losses;
   }
   EXPECT_GE(failing, 3);

@@ -8,41 +8,34 @@
 namespace stampede::report {
 
 std::vector<std::uint64_t> CausalPast(const RecordedRun& run) {
+  if (run.steps.empty()) return {};
   std::vector<CausalLink> links;
-  for (const Step& step : run.steps) links.push_back({step.because, step.node, step.changed});
+  std::vector<std::uint64_t> latest(run.nodes(), 0);  // by node: its latest change
+  for (const Step& step : run.steps) {
+    std::uint64_t& change = latest[run.IndexOf(step.node)];
+    links.push_back({step.because, change});
+    if (step.changed) change = links.size();
+  }
   const std::optional<Violation>& violation = run.outcome.violation;
-  return CausalPast(links, {run.spec.replicas, run.spec.clients},
-                    violation.has_value() ? &*violation : nullptr);
+  if (!violation.has_value()) return StepsBehind(links, {links.size()});
+  auto [nodes, steps] = NamedIn(*violation, run);
+  for (const NodeId node : nodes) steps.push_back(latest[run.IndexOf(node)]);
+  if (violation->nodes.empty()) steps.insert(steps.end(), latest.begin(), latest.end());
+  return StepsBehind(links, std::move(steps));
 }
 
-std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const NodeSlots& nodes,
-                                      const Violation* violation) {
-  if (steps.empty()) return {};
-  // For each step, the latest earlier step that changed the same node's state.
-  std::vector<std::uint64_t> before(steps.size() + 1, 0);
-  std::vector<std::uint64_t> latest(nodes.nodes(), 0);
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    std::uint64_t& change = latest[nodes.SlotOf(steps[i].node)];
-    before[i + 1] = change;
-    if (steps[i].changed) change = i + 1;
-  }
-  std::vector<std::uint64_t> open = {steps.size()};
-  if (violation != nullptr) {
-    const NamedInText named = NamedIn(*violation, steps.size(), nodes);
-    open = named.steps;
-    for (const NodeId node : named.nodes) open.push_back(latest[nodes.SlotOf(node)]);
-    if (violation->nodes.empty()) open.insert(open.end(), latest.begin(), latest.end());
-  }
-  std::vector<bool> seen(steps.size() + 1, false);
+std::vector<std::uint64_t> StepsBehind(std::span<const CausalLink> links,
+                                       std::vector<std::uint64_t> steps) {
+  std::vector<bool> seen(links.size() + 1, false);
   std::vector<std::uint64_t> past;
-  while (!open.empty()) {
-    const std::uint64_t step = open.back();
-    open.pop_back();
-    if (step == 0 || step > steps.size() || seen[step]) continue;
+  while (!steps.empty()) {
+    const std::uint64_t step = steps.back();
+    steps.pop_back();
+    if (step == 0 || step > links.size() || seen[step]) continue;
     seen[step] = true;
     past.push_back(step);
-    open.push_back(steps[step - 1].because);
-    open.push_back(before[step]);
+    steps.push_back(links[step - 1].because);
+    steps.push_back(links[step - 1].before);
   }
   std::sort(past.begin(), past.end());
   return past;

@@ -17,14 +17,14 @@ namespace stampede::report {
 // without the steps that had no effect.
 std::vector<std::uint64_t> CausalPast(const RecordedRun& run);
 
-// The same from no more than it needs of each step. `violation` may be null.
+// What that needs of each step.
 struct CausalLink {
   std::uint64_t because = 0;
-  NodeId node;
-  bool changed = true;
+  std::uint64_t before = 0;  // the latest earlier change of its node's state; 0: do not follow it
 };
-std::vector<std::uint64_t> CausalPast(std::span<const CausalLink> steps, const NodeSlots& nodes,
-                                      const Violation* violation);
+// These steps and all their causes, in order. Step n is at `links[n - 1]`.
+std::vector<std::uint64_t> StepsBehind(std::span<const CausalLink> links,
+                                       std::vector<std::uint64_t> steps);
 
 // Whether the nodes are live objects or processes. Any step may change what they do not report.
 bool HidesState(const CheckedRun& run);

@@ -9,6 +9,7 @@
 #include "gtest/gtest.h"
 #include "stampede/replay/report/internal/change_text.h"
 #include "stampede/replay/report/internal/timeline_calls.h"
+#include "stampede/replay/report/internal/timeline_rule.h"
 
 namespace stampede::report {
 namespace {
@@ -33,7 +34,8 @@ TEST(ChangeText, CountsWhatDoesNotFitButKeepsATrackedValueWithItsKey) {
   const std::string after = R"({"a":1,"b":1,"c":1,"objects":{}})";
   EXPECT_THAT(BriefChanges(before, after, {}, 5), ElementsAre("a 1", "+3 fields"));
   EXPECT_THAT(BriefChanges(before, after, {"expected 987", {"write 987"}}, 5),
-              ElementsAre("objects.k.v 987 -> none", "a 1", "+2 fields"));
+              ElementsAre(testing::MatchesRegex("objects.k .pad x+\\.\\.\\., v 987. -> none"),
+                          "a 1", "+2 fields"));
 }
 
 TEST(TrackedValues, AreWholeWordsOfFewOperations) {
@@ -42,10 +44,22 @@ TEST(TrackedValues, AreWholeWordsOfFewOperations) {
   EXPECT_FALSE(tracked.AreIn("112 123 34 k1"));
 }
 
-TEST(ChangeText, AbridgesTheLongestFieldsOfAMessageFirst) {
-  const std::string fields = R"({term 3, entries [{op "a, b"}, {op "c"}, {op "d"}], commit 1})";
-  EXPECT_EQ(AbridgeFields(fields, {}, 80), fields);
-  EXPECT_EQ(AbridgeFields(fields, {}, 40), "{term 3, entries ..., commit 1}");
+TEST(TrackedValues, OfAUserAreNoPartsOfLongerWordsOrNumbers) {
+  EXPECT_TRUE(TrackedValues("c0.1").AreIn("c0.2c0.1c1.1"));
+  EXPECT_FALSE(TrackedValues("c0.1").AreIn("c0.12 abc0.1"));
+  EXPECT_FALSE(TrackedValues("x").AreIn("{max 1, x1 2}"));
+  EXPECT_FALSE(TrackedValues("10").AreIn("r10 100 1.10 10.5"));
+  EXPECT_TRUE(TrackedValues("a\"b").AreIn(R"({"v":"a\"b"})"));
+}
+
+TEST(ChangeText, KeepsEachFieldOfALongValueAndTheEndOfAList) {
+  const std::string entry = R"({term 2, client 0, request 17, op "a, b"})";
+  const std::string fields =
+      "{term 3, entries [{op 987}, " + entry + ", " + entry + ", " + entry + "], commit 1}";
+  EXPECT_EQ(Abridged(fields, {}, 200), fields);
+  EXPECT_EQ(Abridged(fields, {}, 60), "{term 3, entries [+3 more, " + entry + "], commit 1}");
+  EXPECT_EQ(Abridged(fields, TrackedValues("987"), 60),
+            "{term 3, entries [{op 987}, +2 more, " + entry + "], commit 1}");
   EXPECT_EQ(PlainJson(R"({"term": 3, "from": "r1", "id": "7"})"), R"({term 3, from r1, id "7"})");
   EXPECT_EQ(PlainJson("{view 1}"), "{view 1}");
 }
@@ -55,15 +69,15 @@ Row StepRow(std::uint64_t step, const std::string& type, Omitted omitted) {
   row.step = step;
   row.steps = 1;
   row.node = "r0";
-  row.type = row.brief.event = row.whole.event = type;
+  row.brief.event = row.whole.event = type;
   row.omitted = omitted;
   return row;
 }
 
-TEST(TimelineText, MarksAndCountsEachGapAndEscapesControls) {
+TEST(TimelineText, CountsWhatItLeavesOutAndEscapesControls) {
   Timeline timeline;
   timeline.rows = {StepRow(1, "boot", Omitted::kRoutine), StepRow(2, "Put", Omitted::kNo),
-                   StepRow(3, "Poll", Omitted::kRepeated), StepRow(4, "Poll", Omitted::kRepeated),
+                   StepRow(3, "Poll", Omitted::kLowRank), StepRow(4, "Poll", Omitted::kLowRank),
                    StepRow(5, "Get\x1b[2J", Omitted::kNo)};
   timeline.rows[1].brief.state = {"a 1", "b\n2"};
   timeline.rows[1].faults = 1;
@@ -72,9 +86,9 @@ TEST(TimelineText, MarksAndCountsEachGapAndEscapesControls) {
   for (const TableLine& line : ShowTimeline(timeline, false, "--whole")) lines.push_back(line.text);
   EXPECT_THAT(lines, ElementsAre("  step node event  state",       //
                                  "!    2 r0   Put    a 1, b\\n2",  //
-                                 "   ...      2 steps: Poll",      //
+
                                  "x    5 r0   Get\\x1b[2J",
-                                 "Not shown: 1 boot or sync, 2 similar steps. --whole has them, "
+                                 "Not shown: 1 boot or sync, 2 other steps. --whole has them, "
                                  "and all fields."));
   EXPECT_EQ(ShowTimeline(timeline, true, "").back().text, "Shown: 5 of 5 steps.");
 }
@@ -104,6 +118,42 @@ TEST(TimelineRows, DropAPrefixOnlyIfEveryFieldOfTheNodeHasIt) {
               ElementsAre("a 1"));
   EXPECT_THAT(StateOfRow(R"({"s":{"a":0},"b":0})", R"({"s":{"a":1},"b":0})"), ElementsAre("s.a 1"));
   EXPECT_THAT(StateOfRow(R"({"log":{"7":0}})", R"({"log":{"7":1}})"), ElementsAre("log.7 1"));
+}
+
+// A run of one replica. Each step is the type of its input, and the fields that it changes.
+RunEvents RunOfSteps(const std::vector<std::pair<std::string, std::vector<std::string>>>& steps) {
+  RunEvents run;
+  for (const auto& [type, fields] : steps) {
+    RunEvent event{RowKind::kStep, run.events.size() + 1, {}, NodeId::Replica(0), type};
+    event.input = InputKind::kReceive;
+    for (const std::string& field : fields) event.changes.push_back({field, "0", "1"});
+    run.events.push_back(std::move(event));
+    run.links.emplace_back();
+  }
+  return run;
+}
+
+TEST(TimelineRows, PutAFieldThatSeldomChangesFirst) {
+  const RunEvents run =
+      RunOfSteps({{"Put", {"counter"}}, {"Put", {"counter", "log.7", "log.8", "owner"}}});
+  EXPECT_THAT(RowsOf(run, {})[1].brief.state,
+              ElementsAre("log.7 1", "owner 1", "counter 1", "log.8 1"));
+}
+
+TEST(TimelineRule, ShowsAnEarlyRareStepAndTheFirstOfEachKindButNoRepeatedPoll) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> steps(300, {"Put", {"log.1"}});
+  for (std::size_t i = 1; i < steps.size(); i += 2) steps[i] = {"Poll", {}};
+  steps[20].second.emplace_back("owner");
+  RunEvents run = RunOfSteps(steps);
+  ChooseEvents(run);
+  std::vector<std::uint64_t> shown;
+  for (const RunEvent& event : run.events) {
+    if (event.omitted == Omitted::kNo) shown.push_back(event.step);
+  }
+  ASSERT_LT(shown.size(), 40U);
+  EXPECT_THAT(std::vector(shown.begin(), shown.begin() + 3), ElementsAre(1, 2, 21));
+  EXPECT_EQ(shown.back(), 299U);
+  EXPECT_EQ(std::ranges::count_if(shown, [](std::uint64_t step) { return step % 2 == 0; }), 1);
 }
 
 // Each pair is a caller, and the step of the request that it hears of; 0 for a request to r9.

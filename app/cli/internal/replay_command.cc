@@ -21,6 +21,7 @@
 #include "stampede/replay/state_text.h"
 #include "stampede/replay/trace_check.h"
 #include "stampede/scenarios/run_values.h"
+#include "stampede/sim/traits_of_runs.h"
 
 namespace stampede {
 namespace {
@@ -35,6 +36,8 @@ struct ReplayOptions : RunsOptions {
   std::string history;
   bool states = false;
   bool whole = false;
+  std::string follow;
+  std::optional<std::uint64_t> why;
   std::string state;
   std::optional<std::uint64_t> at;
   std::string disks;
@@ -44,6 +47,8 @@ struct ReplayOptions : RunsOptions {
   std::string search;
   // Parsed from the options above.
   std::vector<std::string> shown;  // the nodes whose states are printed
+
+  report::RowChoice rows() const { return {whole, follow, why.value_or(0)}; }
 };
 
 // Whether a debugger such as gdb is attached to this process.
@@ -133,6 +138,7 @@ absl::Status CheckReplayOptions(ReplayOptions& options) {
                       !std::filesystem::is_empty(options.disks, error),
                   "--disks: " + options.disks + " already exists: choose another name");
   errors.RefuseIf(options.at == 0, "--at: the first step of a run is step 1");
+  errors.RefuseIf(options.why == 0, "--why: the first step of a run is step 1");
   errors.RefuseIf(options.stop_before == 0, "--break: the first step of a run is step 1");
   if (options.stop_before.has_value()) {
     errors.RefuseIf(!IsTraced(), "--break: " + HowToBreak(options));
@@ -289,8 +295,18 @@ class ReplayOutput {
     }
     return trace_check_.has_value() ? trace_check_->Finish(report_.trace_file) : absl::OkStatus();
   }
-  // Returns an error if --state, --at or --break names a node or step that the run does not have.
-  absl::Status CheckShown(const RunOutcome& outcome) const {
+  // Returns an error if --state, --at, --why or --break names a node or step that the run does not
+  // have.
+  absl::Status CheckShown(const RunOutcome& outcome, const ProtocolDriver& protocol) const {
+    if (options_.why > outcome.steps) {
+      return absl::InvalidArgumentError("--why: the run ended after step " +
+                                        std::to_string(outcome.steps));
+    }
+    if (options_.why.has_value() && StepsAreOpaque(protocol.vocabulary())) {
+      return absl::InvalidArgumentError(
+          "--why: the rows of binaries are the lines that they print, and have no causes. Use "
+          "`why` in `debug`");
+    }
     if (options_.stop_before.has_value() && *options_.stop_before > outcome.steps + 1) {
       return absl::InvalidArgumentError("--break: the run ended after step " +
                                         std::to_string(outcome.steps));
@@ -306,15 +322,21 @@ class ReplayOutput {
   // Prints how the run ended.
   void Show(const RunOutcome& outcome, const internal::RunSource& source) {
     report_.outcome = outcome;
-    if (outcome.violation.has_value() && !is_debugged() && source.is_cheap_to_repeat()) {
-      const auto again = [&](const RunOutputs& outputs) { source.Make(outputs).IgnoreError(); };
-      report_.SetTimeline(report::TellRun(outcome, again, options_.whole));
+    const bool is_query = options_.rows().is_query();
+    if (is_query ||
+        (outcome.violation.has_value() && !is_debugged() && source.is_cheap_to_repeat())) {
+      const auto again = [&](RunOutputs outputs) {
+        outputs.until_step = outputs_.until_step;
+        source.Make(outputs).IgnoreError();
+      };
+      report_.SetTimeline(report::TellRun(outcome, again, options_.rows()));
     }
     std::cout << states_.text();
     if (outcome.violation.has_value()) {
       report_.rule = RuleOf(outcome.violation->invariant, source.protocol());
-      std::cout << (options_.whole ? ShowFinding(report_, StyleOfOutput())
-                                   : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole"));
+      std::cout << (options_.whole && !is_query
+                        ? ShowFinding(report_, StyleOfOutput())
+                        : ShowFindingOnScreen(report_, StyleOfOutput(), "--whole"));
     } else {
       ShowEnd();
     }
@@ -329,9 +351,12 @@ class ReplayOutput {
 
   void ShowEnd() const {
     const RunOutcome& outcome = report_.outcome;
-    if (outputs_.story)
+    if (options_.rows().is_query()) {
+      for (const std::string& line : report_.causes) std::cout << line << "\n";
+    } else if (outputs_.story) {
       std::cout << "The last events (step, virtual time, node, input => what the node did):\n";
-    for (const std::string& line : report_.last_events.lines()) std::cout << line << "\n";
+      for (const std::string& line : report_.last_events.lines()) std::cout << line << "\n";
+    }
     std::cout << "\nNo violation in " << outcome.steps << " steps, "
               << ShowMilliseconds(outcome.end) << " of virtual time.\n";
     std::cout << internal::ShowCaveats(internal::EvidenceOf(outcome).caveats);
@@ -412,7 +437,7 @@ int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
   auto made = source.Make(recording.outputs());
   if (!made.ok()) return RefuseInput(made.status(), run.name);
   status = recording.WriteFiles(source, made->outcome);
-  if (status.ok()) status = recording.CheckShown(made->outcome);
+  if (status.ok()) status = recording.CheckShown(made->outcome, source.protocol());
   if (run.seed.has_value() && !made->outcome.violation.has_value())
     std::cout << internal::ShowCaveats(internal::CaveatsOf(*options.chosen->runs));
   if (!made->is_refused) recording.Show(made->outcome, source);
@@ -493,6 +518,10 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag(
       "--whole", options->whole,
       "Print every step of a finding, and write traces with complete values, which jq can read");
+  command.Add("--follow", options->follow,
+              "Print the steps whose input, effects or changes hold this value, with all fields");
+  command.Add("--why", options->why,
+              "Print this step and the chain of messages and timers behind it, with all fields");
   command.Add("--state", options->state,
               "Print what each step of these nodes, such as r0,r1, changes in their states");
   command.Add("--at", options->at,
@@ -507,11 +536,13 @@ CommandWork ReplayCommand(Subcommand& command, const CommandContext& context) {
                      "Stop Stampede before this step, if it runs under a debugger. It does not "
                      "stop the node"));
   options->children.AddTo(command);
-  command.Usual({"--shrunk", "--until", "--trace", "--scenario", "--state", "--tolerant"});
+  command.Usual({"--shrunk", "--until", "--trace", "--scenario", "--follow", "--why", "--state",
+                 "--tolerant"});
   command.AddExample("12345 --shrunk", "Show the finding of a run seed again, as its hunt did");
   command.AddExample("12345 --trace run.trace.jsonl",
                      "Replay a run seed (pass the same options as to the hunt) and save its trace");
   command.AddExample("run.trace.jsonl --state r1", "Show what each step changes in r1");
+  command.AddExample("finding.json --follow c0.1", "Show where the value c0.1 goes");
   command.AddExample("records", "Replay the records of a real cluster, checking all invariants");
   const ReplayOptions& given = *options;
   command.OnlyIf(

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "stampede/core/text/json.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/core/text/number_text.h"
 #include "stampede/replay/internal/json_difference.h"
@@ -18,15 +19,26 @@ namespace stampede::report {
 namespace {
 
 constexpr std::size_t kShortValue = 26;  // characters
-constexpr std::size_t kShortField = 32;  // with its name
-constexpr char kLongValue[] = "...";
+constexpr std::size_t kValueWidth = 72;
 
 bool IsDigit(char letter) {
   return absl::ascii_isdigit(static_cast<unsigned char>(letter));
 }
-bool IsLetterOrDigit(char letter) {
-  return absl::ascii_isalnum(static_cast<unsigned char>(letter));
+bool IsLetter(char letter) {
+  return absl::ascii_isalpha(static_cast<unsigned char>(letter)) || letter == '_';
 }
+
+// Whether the characters on both sides of `at` belong to one word or number. A number may be
+// followed by a word, as in the appended values "c0.1c0.2".
+bool IsInsideWord(std::string_view text, std::size_t at) {
+  if (at == 0 || at == text.size()) return false;
+  const char before = text[at - 1];
+  const char after = text[at];
+  if (before == '.') return at > 1 && IsDigit(text[at - 2]) && IsDigit(after);
+  if (after == '.') return at + 1 < text.size() && IsDigit(before) && IsDigit(text[at + 1]);
+  return IsLetter(before) ? IsLetter(after) || IsDigit(after) : IsDigit(before) && IsDigit(after);
+}
+
 std::set<std::string> WordsWithDigits(const std::string& text) {
   std::set<std::string> words;
   for (const absl::string_view word :
@@ -51,41 +63,22 @@ void AddShortFields(const std::string& path, std::string_view json, std::vector<
   }
 }
 
-// Of a long value, only a part that has a tracked value is shown, after its path. It is the last
-// such part, because values follow their keys.
-std::string BriefValue(std::string_view json, const TrackedValues& tracked, std::string& path) {
-  const bool is_tracked = tracked.AreIn(json);
-  if (json.size() <= (is_tracked ? 3 : 2) * kShortValue) {
-    std::string plain = PlainValue(json);
-    if (is_tracked || HasParts(json) || plain.size() <= kShortValue) return plain;
-  }
-  if (!is_tracked) return kLongValue;
-  if (!HasParts(json)) return stampede::internal::Clipped(json, 8 * kShortValue);
-  const auto parts = NamedParts(json);
-  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-    if (!tracked.AreIn(part->second)) continue;
-    path = PathTo(path, part->first);
-    return BriefValue(part->second, tracked, path);
-  }
-  return kLongValue;
-}
-
 // What a value was is usually in an earlier row. It is repeated if the step takes something back.
 std::string ShowBriefChange(const Change& change, const TrackedValues& tracked) {
   using stampede::internal::ParseNumber;
-  std::string path = change.path;
+  const auto show = [&tracked](const std::string& json) {
+    return Abridged(PlainValue(json), tracked, kValueWidth);
+  };
   if (change.after.empty() || (change.after == "null" && !change.before.empty())) {
-    const std::string before = BriefValue(change.before, tracked, path);
-    return absl::StrCat(path, " ", before, change.before == "null" ? " -> absent" : " -> none");
+    return absl::StrCat(change.path, " ", show(change.before),
+                        change.before == "null" ? " -> absent" : " -> none");
   }
   const auto before = ParseNumber<std::int64_t>(change.before);
   const auto after = ParseNumber<std::int64_t>(change.after);
   const bool takes_back = (before.has_value() && after.has_value() && *after < *before) ||
                           (tracked.AreIn(change.before) && !tracked.AreIn(change.after));
-  std::string ignored;
-  const std::string value = BriefValue(change.after, tracked, takes_back ? ignored : path);
-  const std::string old = takes_back ? BriefValue(change.before, tracked, path) + " -> " : "";
-  return absl::StrCat(path, " ", old, value);
+  return absl::StrCat(change.path, " ", takes_back ? show(change.before) + " -> " : "",
+                      show(change.after));
 }
 
 // Splits "a 1, b {c 2, d 3}" at its outermost commas.
@@ -109,7 +102,54 @@ std::vector<std::string> SplitFields(std::string_view text) {
   return fields;
 }
 
+// Keeps the last element, those with a tracked value, and as many of the later ones as fit.
+std::vector<std::string> AbridgedElements(const std::vector<std::string>& all,
+                                          const TrackedValues& tracked, std::size_t width) {
+  constexpr std::size_t kMaxTracked = 2;
+  std::vector<std::string> kept;
+  std::size_t used = 0;
+  std::size_t skipped = 0;
+  std::size_t with_value = 0;
+  const auto count_skipped = [&] {
+    if (skipped > 0) kept.push_back(absl::StrCat("+", std::exchange(skipped, 0), " more"));
+  };
+  for (auto element = all.rbegin(); element != all.rend(); ++element) {
+    used += element->size() + 2;
+    if (kept.empty() || used <= width || (tracked.AreIn(*element) && with_value++ < kMaxTracked)) {
+      count_skipped();
+      kept.push_back(Abridged(*element, tracked, width));
+    } else {
+      ++skipped;
+    }
+  }
+  count_skipped();
+  return {kept.rbegin(), kept.rend()};
+}
+
+// The long fields share the room that the short ones leave.
+std::vector<std::string> AbridgedFields(std::vector<std::string> fields,
+                                        const TrackedValues& tracked, std::size_t width) {
+  constexpr std::size_t kMaxFields = 12;  // more are a table
+  if (fields.size() > kMaxFields) return AbridgedElements(fields, tracked, width);
+  std::vector<std::string*> shortest_first;
+  shortest_first.reserve(fields.size());
+  for (std::string& field : fields) shortest_first.push_back(&field);
+  std::ranges::stable_sort(shortest_first, {}, &std::string::size);
+  std::size_t left = fields.size();
+  for (std::string* field : shortest_first) {
+    *field = Abridged(*field, tracked, width / left--);
+    width -= std::min(width, field->size() + 2);
+  }
+  return fields;
+}
+
 }  // namespace
+
+TrackedValues::TrackedValues(const std::string& value) {
+  if (value.empty()) return;
+  const std::string quoted = JsonLine(Json(value));
+  values_ = {value, quoted.substr(1, quoted.size() - 2)};
+}
 
 TrackedValues::TrackedValues(const std::string& violation,
                              const std::vector<std::string>& operations) {
@@ -125,9 +165,7 @@ TrackedValues::TrackedValues(const std::string& violation,
 bool TrackedValues::AreIn(std::string_view text) const {
   return std::ranges::any_of(values_, [text](const std::string& value) {
     for (std::size_t at = text.find(value); at != text.npos; at = text.find(value, at + 1)) {
-      const std::size_t end = at + value.size();
-      const bool continues_word = at > 0 && IsDigit(value[0]) && IsLetterOrDigit(text[at - 1]);
-      if (!continues_word && (end == text.size() || !IsDigit(text[end]))) return true;
+      if (!IsInsideWord(text, at) && !IsInsideWord(text, at + value.size())) return true;
     }
     return false;
   });
@@ -135,8 +173,19 @@ bool TrackedValues::AreIn(std::string_view text) const {
 
 bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked) {
   return std::ranges::any_of(changes, [&tracked](const Change& change) {
-    return tracked.AreIn(change.before) || tracked.AreIn(change.after);
+    return tracked.AreIn(change.before) || tracked.AreIn(change.after) ||
+           tracked.AreIn(change.path);
   });
+}
+
+std::string FieldOfPath(const std::string& path) {
+  constexpr std::size_t kMaxLevels = 3;
+  std::vector<absl::string_view> names;
+  for (const absl::string_view name : absl::StrSplit(path, '.')) {
+    if (names.size() == kMaxLevels || name.find_first_of("0123456789/ ") != name.npos) break;
+    names.push_back(name);
+  }
+  return absl::StrJoin(names, ".");
 }
 
 std::vector<Change> ChangesBetween(std::string_view before, std::string_view after,
@@ -171,70 +220,50 @@ std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
                                           const TrackedValues& tracked, std::size_t width) {
   std::map<std::string_view, const Change*> by_path;
   for (const Change& change : changes) by_path[change.path] = &change;
-  // Fields are the terms, roles and counters. The elements of a list shift with each insertion.
-  enum class Rank : std::uint8_t { kTracked, kField, kElement, kLong };
-  std::vector<std::pair<Rank, const Change*>> ranked;
+  std::vector<const Change*> ranked;
   for (const Change& change : changes) {
     // "durable.view" says nothing if "view" has got the same value.
     const auto twin = by_path.find(std::string_view(change.path).substr(change.path.find('.') + 1));
-    if (twin != by_path.end() && twin->second != &change && twin->second->after == change.after)
-      continue;
-    const bool is_tracked = tracked.AreIn(change.before) || tracked.AreIn(change.after);
-    std::string path = change.path;
-    const bool is_long =
-        !change.after.empty() && BriefValue(change.after, tracked, path) == kLongValue;
-    const bool is_element = std::ranges::any_of(change.path, IsDigit);
-    ranked.emplace_back(is_tracked   ? Rank::kTracked
-                        : is_long    ? Rank::kLong
-                        : is_element ? Rank::kElement
-                                     : Rank::kField,
-                        &change);
+    if (twin == by_path.end() || twin->second == &change || twin->second->after != change.after)
+      ranked.push_back(&change);
   }
-  std::ranges::stable_sort(ranked, {}, &std::pair<Rank, const Change*>::first);
-  constexpr std::size_t kMaxTracked = 4;
+  constexpr std::ptrdiff_t kMaxTracked = 4;
+  const auto others = std::ranges::stable_partition(ranked, [&tracked](const Change* change) {
+    return tracked.AreIn(change->before) || tracked.AreIn(change->after);
+  });
+  const std::ptrdiff_t with_value = std::min(others.begin() - ranked.begin(), kMaxTracked);
   std::vector<std::string> items;
   std::size_t used = 0;
-  for (const auto& [rank, change] : ranked) {
-    const bool has_room = rank == Rank::kLong && change->before.empty() &&
-                          used + PlainValue(change->after).size() <= width;
-    std::string item = has_room ? ShowWholeChange(*change) : ShowBriefChange(*change, tracked);
-    const bool must = items.empty() || (rank == Rank::kTracked && items.size() < kMaxTracked);
-    if (!must && !has_room && (used + item.size() > width || rank == Rank::kLong)) {
-      const std::size_t more = ranked.size() - items.size();
-      items.push_back(absl::StrCat("+", more, more == 1 ? " field" : " fields"));
+  for (const Change* change : ranked) {
+    const std::size_t left = ranked.size() - items.size();
+    // The last change takes little more room than its count would.
+    if (used >= width && left > 1) {
+      items.push_back(absl::StrCat("+", left, " fields"));
       break;
     }
-    if (rank != Rank::kTracked) used += item.size() + 2;
-    items.push_back(std::move(item));
+    items.push_back(ShowBriefChange(*change, tracked));
+    if (std::ssize(items) > with_value) used += items.back().size() + 2;
   }
   return items;
 }
 
-std::string AbridgeFields(const std::string& fields, const TrackedValues& tracked,
-                          std::size_t width) {
-  if (fields.size() <= width) return fields;
-  const bool has_braces = fields.starts_with('{') && fields.ends_with('}');
-  std::vector<std::string> parts =
-      SplitFields(has_braces ? fields.substr(1, fields.size() - 2) : fields);
-  std::size_t size = fields.size();
-  std::vector<std::string*> longest_first;
-  for (std::string& part : parts) longest_first.push_back(&part);
-  std::ranges::stable_sort(longest_first, std::greater(), &std::string::size);
-  for (std::string* part : longest_first) {
-    if (size <= width || part->size() <= kShortField) break;
-    const std::size_t name = part->find(' ');
-    std::string brief =
-        tracked.AreIn(*part) ? stampede::internal::Clipped(*part, 2 * width)
-        : parts.size() == 1 || name > kShortValue
-            ? stampede::internal::Clipped(*part, parts.size() == 1 ? width : kShortValue)
-            : part->substr(0, name) + " ...";
-    if (brief.size() >= part->size()) continue;
-    size -= part->size() - brief.size();
-    *part = std::move(brief);
+std::string Abridged(const std::string& text, const TrackedValues& tracked, std::size_t width) {
+  if (text.size() <= std::max(width, 2 * kShortValue)) return text;
+  // A name or a type may stand before the bracket.
+  const std::size_t open = text.find_first_of("{[\"");
+  const bool is_list = open != text.npos && text[open] == '[' && text.back() == ']';
+  if (!is_list && (open == text.npos || text[open] != '{' || text.back() != '}')) {
+    return stampede::internal::Clipped(
+        text, tracked.AreIn(text) ? 8 * kShortValue : std::max(width, 2 * kShortValue));
   }
-  std::string text = absl::StrJoin(parts, ", ");
-  if (text.size() > 3 * width) text = stampede::internal::Clipped(text, 3 * width);
-  return has_braces ? "{" + text + "}" : text;
+  const std::vector<std::string> parts =
+      SplitFields(std::string_view(text).substr(open + 1, text.size() - open - 2));
+  const std::size_t room = width - std::min(width, open + 2);
+  return text.substr(0, open + 1) +
+         absl::StrJoin(is_list ? AbridgedElements(parts, tracked, room)
+                               : AbridgedFields(parts, tracked, room),
+                       ", ") +
+         text.back();
 }
 
 }  // namespace stampede::report

@@ -24,6 +24,9 @@ class TrackedValues {
   // Takes the words with a digit that are in `violation`, and in at most two of `operations`. A
   // word in more of them is a key.
   TrackedValues(const std::string& violation, const std::vector<std::string>& operations);
+  // One value, as a user types it.
+  explicit TrackedValues(const std::string& value);
+  // Whether the text has one of them, and not as a part of a longer word or number.
   bool AreIn(std::string_view text) const;
 
  private:
@@ -31,6 +34,9 @@ class TrackedValues {
 };
 
 bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked);
+
+// "log.entries" for "log.entries.3.view": at most three levels, up to the first index or key.
+std::string FieldOfPath(const std::string& path);
 
 // Both are JSON as JsonLine() writes it. A short list counts as one value.
 std::vector<Change> ChangesBetween(std::string_view before, std::string_view after,
@@ -40,14 +46,13 @@ std::vector<Change> ShortFieldsOf(std::string_view state);
 
 // "view 0 -> 1"
 std::string ShowWholeChange(const Change& change);
-// "view 1", "log.size 2 -> 0": the most telling first, in about `width` characters. The last item
-// counts those that do not fit, as in "+2 fields".
+// "view 1", "log.size 2 -> 0": those with a tracked value, and then the first ones that fit into
+// about `width` characters. The last item counts those that do not fit, as in "+2 fields".
 std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
                                           const TrackedValues& tracked, std::size_t width);
-// The text of a message, "{view 1, entries [...]}", in about `width` characters. Its longest fields
-// are abridged first.
-std::string AbridgeFields(const std::string& fields, const TrackedValues& tracked,
-                          std::size_t width);
+// A value such as "{view 1, entries [{op 7}]}" in about `width` characters. An object keeps each
+// field, and a list its last elements.
+std::string Abridged(const std::string& text, const TrackedValues& tracked, std::size_t width);
 
 }  // namespace stampede::report
 

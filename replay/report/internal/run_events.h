@@ -32,6 +32,8 @@ struct Output {
   bool has_copy_arrived = false;
   bool dies_with_sender = false;  // it waited for a sync when its node crashed
 
+  std::string content = {};  // only if it holds the value that is followed
+
   // Of a call or its reply: see timeline_calls.h.
   std::string call = {};
   std::string key = {};
@@ -57,8 +59,8 @@ struct RunEvent {
   bool is_routine = false;  // see Omitted
   bool is_crash = false;
   bool shows_writes = false;  // a crash or the violation has met them
-  bool is_pinned = false;     // it is shown even if it repeats
-  bool may_yield = false;     // unless the timeline is too long
+  bool is_pinned = false;     // it is always shown
+  bool has_value = false;     // the one that is followed
 
   std::uint64_t beginning = 0;  // of faults: see FaultPeriod
 
@@ -83,16 +85,14 @@ struct RunEvent {
 
   // Of a step whose message is a call or a reply: see timeline_calls.h.
   std::string call = {};
-  std::string key = {};
   std::string call_fields = {};       // those that are in use, without `call`
   std::vector<Change> of_calls = {};  // changes that only keep track of calls
   const RunEvent* request = nullptr;  // of a reply whose row shows it
 
   // The verdict of timeline_rule.h.
   Omitted omitted = Omitted::kNo;
-  std::uint64_t times = 0;  // if it stands for repetitions: how many there are, with itself
+  std::uint64_t times = 0;  // if it stands for the steps of a loop: how many, with itself
   bool shows_state = false;
-  bool is_terse = false;  // its changes get no extra room for tracked values
   bool is_in_loop = false;
   bool begins_loop = false;
 
@@ -113,10 +113,11 @@ struct RunEvents {
 // The step's event; null if it is in a gap.
 RunEvent* FindStep(RunEvents& run, std::uint64_t step);
 
+// The role of the event's node, such as "client".
+std::string_view RoleOf(const RunEvents& run, const RunEvent& event);
+
 // Fills in the cells of the events that the rule has judged.
 std::vector<Row> RowsOf(const RunEvents& run, const TrackedValues& tracked);
-// For each event, the lines that its row would take. 0 if it is omitted.
-std::vector<std::size_t> HeightsOfEvents(const RunEvents& run, const TrackedValues& tracked);
 
 }  // namespace stampede::report
 

@@ -22,7 +22,7 @@ enum class RowKind : std::uint8_t {
   kOutput,     // a line that a binary printed
   kFault,      // between steps
   kNote,       // healing, the exam, the start of a stuck run's loop
-  kGap,        // counts the steps and faults that have no row
+  kGap,        // counts the steps and faults in the middle of a very long run
 };
 constexpr auto EnumNames(RowKind) {
   return Names("step", "operation", "output", "fault", "note", "gap");
@@ -31,14 +31,12 @@ constexpr auto EnumNames(RowKind) {
 // Why only --whole shows a row.
 enum class Omitted : std::uint8_t {
   kNo,
-  kRoutine,    // a first boot or the end of a sync, which sends nothing
-  kUnrelated,  // not in the violation's causal past
-  kRepeated,
-  kLowRank,  // of kOutput, or in the middle of a timeline that stays too long
-  kMerged,   // a request, which the row of its reply shows
+  kRoutine,  // a first boot or the end of a sync, which sends nothing
+  kLowRank,
+  kMerged,  // a request, which the row of its reply shows
 };
 constexpr auto EnumNames(Omitted) {
-  return Names("no", "routine", "unrelated", "repeated", "low-rank", "merged");
+  return Names("no", "routine", "low-rank", "merged");
 }
 
 struct Cells {
@@ -55,15 +53,13 @@ struct Row {
   std::uint64_t step = 0;  // between steps: the one before
   Time at;
   std::string node;  // its name; may be empty
-  std::string type;  // of a step's input: "Prepare", "view timer"
   // What the row stands for. A step that a fault has delayed or hastened counts as both.
   std::uint64_t steps = 0;
   std::uint64_t faults = 0;
   bool is_violation = false;
   Cells brief;  // empty if it is omitted
   Cells whole;  // with all fields
-  STAMPEDE_FIELDS(Row, kind, omitted, step, at, node, type, steps, faults, is_violation, brief,
-                  whole)
+  STAMPEDE_FIELDS(Row, kind, omitted, step, at, node, steps, faults, is_violation, brief, whole)
 };
 
 struct Timeline {
@@ -83,14 +79,24 @@ struct ToldRun {
   STAMPEDE_FIELDS(ToldRun, timeline, logs, node_name)
 };
 
-// Calls `make`, which repeats the run with the given outputs. `outcome` is how it ends. Unless
-// `all_steps`, a gap takes the place of the middle of a very long run.
-ToldRun TellRun(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make,
-                bool all_steps = false);
+// Which rows a timeline shows. By default they are those of the highest rank.
+struct RowChoice {
+  bool records_all = false;  // no gap takes the place of the middle of a very long run
+  // These show their steps in place of the others, with all fields. With both, a step must fit
+  // both.
+  std::string follow = {};  // the steps whose input, effects, changes or log hold this value
+  std::uint64_t why = 0;    // this step, and the chain of messages, timers and syncs behind it
 
-// The rows that are not omitted, with a gap for each stretch of others but routine ones.
+  bool is_query() const { return !follow.empty() || why != 0; }
+};
+
+// Calls `make`, which repeats the run with the given outputs. `outcome` is how it ends.
+ToldRun TellRun(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make,
+                const RowChoice& choice = {});
+
+// The rows that are not omitted.
 std::vector<Row> BriefRows(const Timeline& timeline);
-// "Not shown: 10 boots and syncs, 4 repeated steps."; "" if every row is shown.
+// "Not shown: 10 boots and syncs, 4 other steps."; "" if every row is shown.
 std::string CountOmitted(const Timeline& timeline);
 
 struct TableLine {
@@ -100,9 +106,6 @@ struct TableLine {
 // The table and its notes, without control characters. `whole` adds all rows and fields. Otherwise
 // the last line counts what is left out, and ends with `rest`, which says where to find it.
 std::vector<TableLine> ShowTimeline(const Timeline& timeline, bool whole, std::string_view rest);
-
-// The lines that each of these rows takes in their brief table.
-std::vector<std::size_t> HeightsOfRows(const std::vector<Row>& rows);
 
 // Users' text must not fake our lines or drive the terminal: a newline becomes \n, and ESC \x1b.
 std::string EscapeControls(std::string_view text);

@@ -15,23 +15,6 @@
 namespace stampede::report {
 namespace {
 
-// A key that is used after its deletion is the usual sign of a fencing or collection bug. Among
-// many similar calls, these two must not be folded.
-void PinReusedKeys(RunEvents& run) {
-  std::map<std::pair<NodeId, std::string>, RunEvent*> deleted;
-  for (RunEvent& event : run.events) {
-    if (event.key.empty() || event.omitted != Omitted::kNo) continue;
-    const std::pair place(event.node.value_or(NodeId()), event.key);
-    if (const auto earlier = deleted.extract(place)) {
-      earlier.mapped()->is_pinned = event.is_pinned = true;
-      earlier.mapped()->may_yield = event.may_yield = false;
-    }
-    const auto removes = [](const Change& change) { return change.after.empty(); };
-    if (!event.changes.empty() && std::ranges::all_of(event.changes, removes))
-      deleted[place] = &event;
-  }
-}
-
 // The digits after `name`, which is the field of a CallId or a CallTimer.
 std::string NumberAfter(std::string_view name, const std::string& text) {
   constexpr char kDigits[] = "0123456789";
@@ -97,7 +80,6 @@ void ReadCall(std::string_view message, RunEvent& event) {
   const std::vector<JsonSpan> parts = PartsOfJson(message);
   event.call = PartOfJson(parts, "call", "");
   if (event.call.empty()) return;
-  event.key = PartOfJson(parts, "key", "");
   std::vector<std::string> fields;
   for (const JsonSpan& part : parts) {
     const bool is_unused =
@@ -114,7 +96,6 @@ bool IsOfCalls(const Change& change) {
 }
 
 void MergeCalls(RunEvents& run) {
-  PinReusedKeys(run);
   std::map<const RunEvent*, RunEvent*> reply_to;
   for (RunEvent& reply : run.events) {
     const RunEvent* request = reply.call.empty() ? nullptr : FindStep(run, reply.cause);
@@ -139,8 +120,6 @@ void MergeCalls(RunEvents& run) {
     next = reply.step;
     reply.request = &*request;
     reply.omitted = Omitted::kNo;
-    reply.may_yield =
-        (reply.may_yield || !reply.is_pinned) && (request->may_yield || !request->is_pinned);
     reply.is_pinned |= request->is_pinned;
     request->omitted = Omitted::kMerged;
   }

@@ -9,7 +9,7 @@
 
 namespace stampede::report {
 
-// Fills in the event's `call`, `key` and `call_fields` from the JSON of its message.
+// Fills in the event's `call` and `call_fields` from the JSON of its message.
 void ReadCall(std::string_view message, RunEvent& event);
 
 // Fills in the `call` and `key` of a request, or the `call` and `outcome` of a reply.
@@ -23,7 +23,7 @@ void DescribeCalls(RunEvents& run);
 bool IsOfCalls(const Change& change);
 
 // Moves each request into the row of its reply, unless that would misplace it among the other
-// steps of its receiver. REQUIRES: unrelated steps are omitted, and no repeated ones yet.
+// steps of its receiver. REQUIRES: only routine steps are omitted.
 void MergeCalls(RunEvents& run);
 
 }  // namespace stampede::report

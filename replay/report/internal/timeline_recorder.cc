@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "stampede/core/calls/calls.h"
 #include "stampede/core/process/run_position.h"
+#include "stampede/core/text/json_writer.h"
 #include "stampede/core/text/message_text.h"
 #include "stampede/core/text/time_text.h"
 #include "stampede/invariants/internal/response_text.h"
@@ -26,6 +27,20 @@ namespace stampede::report {
 namespace {
 
 constexpr char kJumpType[] = "clock jump";
+
+// Writes only the end of each long log, or a step would cost as much as its node's log is long. The
+// other entries keep their places, so that two states can be compared by index.
+class LogEndWriter final : public stampede::internal::JsonTextWriter {
+ public:
+  static constexpr std::string_view kSkipped = R"("...")";
+
+  std::uint64_t FirstWanted(std::uint64_t first, std::uint64_t last,
+                            absl::FunctionRef<std::uint64_t(std::uint64_t)>) override {
+    constexpr std::uint64_t kEntries = 32;
+    for (; first + kEntries <= last; ++first) String("...");
+    return first;
+  }
+};
 
 // A bare value, as of a register's write or read, would not look like an operation.
 std::string OperationOf(const StepView& view) {
@@ -74,22 +89,23 @@ void AddEdit(std::string_view write, std::map<std::string, std::string>& values,
 }
 
 // Of a whole record, the fields in which it differs from the one on the disk.
-std::vector<Change> WritesOf(const StepView& view, const std::string& disk,
+// The disk may be large, so `disk_keys` remembers the names of its fields.
+std::vector<Change> WritesOf(const StepView& view, std::optional<std::string>& disk_keys,
                              std::map<std::string, std::string>& values) {
   const std::string line = StepText(view).TraceLine();
   const auto keys_of = [](std::string_view json) {
-    std::vector<std::string_view> keys;
+    std::string keys;
     for (const JsonSpan& part : json.starts_with('{') ? PartsOfJson(json) : std::vector<JsonSpan>())
-      keys.push_back(part.key);
+      keys += part.key;
     return keys;
   };
-  const std::vector<std::string_view> record = keys_of(disk);
+  if (!disk_keys.has_value()) disk_keys = keys_of(DiskOf(*view.run, view.node));
   std::vector<Change> writes;
   for (const JsonSpan& effect : PartsOfJson(PartOfJson(PartsOfJson(line), "effects"))) {
     const std::string_view write = PartOfJson(PartsOfJson(effect.value), "write", "");
     if (write.empty()) continue;
-    if (!record.empty() && keys_of(write) == record) {
-      writes = ChangesBetween(disk, write);
+    if (!disk_keys->empty() && keys_of(write) == *disk_keys) {
+      writes = ChangesBetween(DiskOf(*view.run, view.node), write);
     } else {
       AddEdit(write, values, writes);
     }
@@ -146,13 +162,14 @@ void TimelineRecorder::AddIncident(const Incident& incident) {
   RunEvent& event = AddBetween(kind, incident.text);
   event.at = incident.at;
   event.node = incident.node;
-  event.is_pinned = incident.kind != Kind::kClockJump;
+  event.is_pinned = incident.kind == Kind::kCrash;
+  event.type = EnumName(incident.kind);
   if (incident.kind == Kind::kClockJump) event.type = kJumpType;
   if (incident.kind == Kind::kFaultsBegin) event.beginning = beginnings();
   if (incident.kind != Kind::kCrash || !incident.node.has_value()) return;
   event.is_crash = true;
   all_.has_crashes |= !incident.node->is_client();
-  PinWrites(*incident.node);
+  ShowWrites(*incident.node);
 }
 
 void TimelineRecorder::AddPeriod(const FaultPeriod& period) {
@@ -194,20 +211,18 @@ void TimelineRecorder::AddMessage(const Message& message) {
 
 // The step that lacks a sync may be far from the violation. What never reaches a disk is as guilty
 // as what a crash takes from it, so the last write counts too.
-void TimelineRecorder::PinWrites(NodeId node) {
+void TimelineRecorder::ShowWrites(NodeId node) {
   const std::vector<std::uint64_t> steps = unsynced().StepsOf(node);
   const std::uint64_t latest = std::exchange(nodes_[node].latest_write, 0);
   RunEvent* event = FindStep(all_, steps.empty() ? latest : steps.front());
-  if (event != nullptr && (!event->is_routine || !steps.empty()))
-    event->is_pinned = event->shows_writes = true;
+  if (event != nullptr && (!event->is_routine || !steps.empty())) event->shows_writes = true;
 }
 
 // --- Steps ---------------------------------------------------------------------------------------
 
 void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   if (all_.links.empty()) all_.hides_state = HidesState(*run());
-  // A step that ignores its input may be the guilty one, so each step of a node causes its next.
-  all_.links.push_back({view.cause.step, view.node});
+  all_.links.push_back({view.cause.step});
   if (StepsAreOpaque(words())) return chooser_.OnStep(view);
   if (arrival.includes_jump && all_.events.back().type == kJumpType) all_.events.pop_back();
   Node& node = nodes_[view.node];
@@ -229,7 +244,8 @@ void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   if (view.input == InputKind::kBoot && !is_first) event.type = "restart";
   SetOutputs(view, event);
   SetChanges(view, event);
-  event.is_pinned = view.crashed || (view.input == InputKind::kBoot && !is_first);
+  if (!choice_.follow.empty()) FindValue(view, event);
+  event.is_pinned = view.crashed;
   event.is_routine |= is_first && !HasEffect(view, EffectKind::kSend);
   all_.events.push_back(std::move(event));
 }
@@ -290,7 +306,7 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
   }
   if (HasEffect(view, EffectKind::kWrite)) node.latest_write = view.step;
   if (HasEffect(view, EffectKind::kWrite) && !has_files)
-    event.writes = WritesOf(view, DiskOf(*run(), view.node), node.written);
+    event.writes = WritesOf(view, node.disk_keys, node.written);
   for (const std::uint8_t mark : view.marks) {
     if (!stampede::internal::IsMarkOfCheck(marks_[mark])) event.marks.push_back(marks_[mark]);
   }
@@ -299,12 +315,18 @@ void TimelineRecorder::SetOutputs(const StepView& view, RunEvent& event) {
 
 void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
   Node& node = nodes_[view.node];
-  const std::string state = ShownState(view.node, StepText(view).State(), all_.hides_state);
+  LogEndWriter writer;
+  if (steps_ != 0) run()->values().WriteState(run()->world().nodes(), view.node, writer);
+  const std::string state = ShownState(
+      view.node, steps_ == 0 ? StepText(view).State() : std::move(writer).Take(), all_.hides_state);
   if (state != node.state) {
     if (!node.state.empty()) event.changes = ChangesBetween(node.state, state);
     node.fields = std::make_shared<std::vector<Change>>(ShortFieldsOf(state));
     node.state = state;
   }
+  std::erase_if(event.changes, [](const Change& change) {
+    return change.before == LogEndWriter::kSkipped || change.after == LogEndWriter::kSkipped;
+  });
   std::ranges::copy_if(event.changes, std::back_inserter(event.of_calls), IsOfCalls);
   std::erase_if(event.changes, IsOfCalls);
   if (all_.hides_state) std::erase_if(event.changes, IsEndOfExecution);
@@ -348,6 +370,29 @@ void TimelineRecorder::SetChanges(const StepView& view, RunEvent& event) {
       view.node.is_client() ? ReplicaSummary() : run()->summaries()[view.node.index()];
   const bool keeps_summary = std::exchange(node.summary, summary) == summary;
   event.is_routine = only_syncs && (cause != nullptr || (keeps_summary && event.writes.empty()));
+}
+
+// Marks the step if it holds the value that is followed, and keeps the messages that do.
+void TimelineRecorder::FindValue(const StepView& view, RunEvent& event) const {
+  const TrackedValues value(choice_.follow);
+  const auto holds = [&value](const std::string& text) { return value.AreIn(text); };
+  event.has_value = holds(event.fields) || holds(event.text) || HasValue(event.changes, value) ||
+                    HasValue(event.writes, value) || std::ranges::any_of(event.results, holds) ||
+                    std::ranges::any_of(event.log, holds);
+  // The text of a message may leave out fields, and its JSON does not.
+  const std::string line = StepText(view).TraceLine();
+  if (view.input == InputKind::kReceive && value.AreIn(MessageOf(line)) && !holds(event.fields)) {
+    event.fields = PlainValue(MessageOf(line));
+    event.has_value = true;
+  }
+  const std::vector<JsonSpan> effects = PartsOfJson(PartOfJson(PartsOfJson(line), "effects"));
+  for (Output& output : event.outputs) {
+    if (output.effect >= effects.size()) continue;
+    const std::string_view sent =
+        FieldsOf(PartOfJson(PartsOfJson(effects[output.effect].value), "send"));
+    if (value.AreIn(sent)) output.content = PlainValue(sent);
+    event.has_value |= !output.content.empty();
+  }
 }
 
 // --- The end -------------------------------------------------------------------------------------
@@ -415,7 +460,7 @@ void TimelineRecorder::AddNotes() {
   for (const NodeId node : named) {
     const std::string waiting = run()->IsUp(node) ? unsynced().Show(node) : "";
     if (waiting.empty() || unsynced().StepsOf(node).front() == all_.violation->step) continue;
-    PinWrites(node);
+    ShowWrites(node);
     timeline.notes.push_back(all_.layout.NameOf(node) + " has not synced " + waiting + ".");
   }
   timeline.differences = ShowDifferences(*all_.violation, named, *run(), all_.hides_state);
@@ -440,18 +485,26 @@ void TimelineRecorder::OnEnd(const RunOutcome& outcome) {
                      event.faults > 0 ? faults : "", ", which only `replay --whole` lists");
   }
   const TrackedValues tracked = ValuesOfViolation(all_);
-  ChooseEvents(tracked, all_);
+  choice_.is_query() ? AnswerQuery(choice_, all_) : ChooseEvents(all_);
   told_.timeline.rows = RowsOf(all_, tracked);
+  for (Row& row : told_.timeline.rows) {
+    if (choice_.is_query() && row.omitted == Omitted::kNo) row.brief = row.whole;
+  }
+  if (!choice_.follow.empty() && std::ranges::none_of(all_.events, [](const RunEvent& event) {
+        return event.omitted == Omitted::kNo && !event.is_crash;
+      }))
+    told_.timeline.notes.push_back("No step holds " + choice_.follow +
+                                   " as a whole word or number.");
   told_.timeline.has_loop = std::ranges::any_of(all_.events, &RunEvent::is_in_loop);
   if (all_.layout.is_declared() && outcome.violation.has_value())
     told_.node_name = all_.layout.NameOf(outcome.violation->node);
 }
 
 ToldRun TellRun(const RunOutcome& outcome, const std::function<void(const RunOutputs&)>& make,
-                bool all_steps) {
+                const RowChoice& choice) {
   if (const auto& fatal = outcome.violation; fatal.has_value() && IsFatal(fatal->invariant))
     AddFatalStepOfNextRun({0, fatal->step, fatal->invariant, fatal->summary, fatal->details});
-  TimelineRecorder recorder(all_steps ? 0 : outcome.steps);
+  TimelineRecorder recorder(choice.records_all || choice.is_query() ? 0 : outcome.steps, choice);
   RunOutputs outputs;
   outputs.observer = &recorder;
   make(outputs);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "stampede/replay/internal/run_tracker.h"
@@ -22,7 +23,8 @@ class TimelineRecorder : public RunTracker {
   static constexpr std::uint64_t kStepsAtEachEnd = 5'000;
 
   // `steps` is the length of the run. With 0, all its steps get a row.
-  explicit TimelineRecorder(std::uint64_t steps) : steps_(steps) {}
+  explicit TimelineRecorder(std::uint64_t steps, RowChoice choice = {})
+      : steps_(steps), choice_(std::move(choice)) {}
 
   // REQUIRES: the run has ended.
   ToldRun TakeTimeline() { return std::move(told_); }
@@ -54,8 +56,9 @@ class TimelineRecorder : public RunTracker {
     std::map<std::string, std::string> written;  // by table and key, since its latest start
     std::uint64_t latest_handler = 0;            // the latest step that ran its code
     std::uint64_t latest_write = 0;
-    std::uint64_t unreported = 0;         // the first step whose changes wait for a sync
-    std::vector<std::string> operations;  // of a client, in order
+    std::uint64_t unreported = 0;          // the first step whose changes wait for a sync
+    std::optional<std::string> disk_keys;  // see WritesOf()
+    std::vector<std::string> operations;   // of a client, in order
   };
 
   bool IsInGap(std::uint64_t step) const;
@@ -64,13 +67,15 @@ class TimelineRecorder : public RunTracker {
   void SetInput(const StepView& view, RunEvent& event);
   void SetOutputs(const StepView& view, RunEvent& event);
   void SetChanges(const StepView& view, RunEvent& event);
-  void PinWrites(NodeId node);
+  void FindValue(const StepView& view, RunEvent& event) const;
+  void ShowWrites(NodeId node);
   void MarkUnsent();
   void AddDurations();
   void AddLines();
   void AddNotes();
 
   const std::uint64_t steps_;
+  const RowChoice choice_;
   std::vector<std::string> marks_;
   bool has_calls_ = false;
   RunEvents all_;

@@ -18,10 +18,10 @@ namespace stampede::report {
 namespace {
 
 // In characters. A restart, the violating step and the handler behind it get twice as many.
-constexpr std::size_t kFieldsWidth = 44;
-constexpr std::size_t kChangesWidth = 44;
-constexpr std::size_t kViolationWidth = 220;  // for the changes of that step
-constexpr std::size_t kUnchangedWidth = 66;
+constexpr std::size_t kFieldsWidth = 80;
+constexpr std::size_t kChangesWidth = 100;
+constexpr std::size_t kKeyWidth = 44;
+constexpr std::size_t kUnchangedWidth = 90;
 constexpr std::size_t kMaxLogLines = 4;
 constexpr std::size_t kMaxLineLength = 260;
 
@@ -75,8 +75,9 @@ std::size_t LengthOfBroadcast(std::span<const Output> outputs) {
     const bool differs =
         !output.is_copy &&
         misses.try_emplace(output.to, IsMissed(output)).first->second != IsMissed(output);
-    if (count > 0 && (differs || output.type != outputs[0].type || !output.key.empty() ||
-                      !outputs[0].key.empty()))
+    if (count > 0 &&
+        (differs || output.type != outputs[0].type || output.content != outputs[0].content ||
+         !output.key.empty() || !outputs[0].key.empty()))
       break;
     ++count;
   }
@@ -91,7 +92,9 @@ std::vector<std::string> ShowOutputs(std::span<const Output> outputs, bool whole
     const Output& first = outputs.front();
     const std::size_t count = LengthOfBroadcast(outputs);
     std::string text =
-        first.type + Prefixed(" ", stampede::internal::Clipped(first.key, kFieldsWidth));
+        first.type + (first.content.empty()
+                          ? Prefixed(" ", stampede::internal::Clipped(first.key, kKeyWidth))
+                          : first.content);
     if (whole && first.to.has_value()) {
       text += " to";
       for (const Output& output : outputs.first(count)) {
@@ -138,6 +141,9 @@ class RowWriter {
     for (const RunEvent& event : run.events) {
       const NodeId node = event.node.value_or(NodeId());
       if (event.state != nullptr) states[node] = event.state.get();
+      std::set<std::string> changed;
+      for (const Change& change : event.changes) changed.insert(FieldOfPath(change.path));
+      for (const std::string& field : changed) ++frequencies_[{RoleOf(run, event), field}];
       for (const Change& change : event.changes) {
         paths[node].insert(change.path);
         for (std::size_t dot = 0; dot != std::string::npos;)
@@ -157,7 +163,6 @@ class RowWriter {
     row.step = event.step;
     row.at = event.at;
     if (event.node.has_value()) row.node = run_.layout.NameOf(*event.node);
-    row.type = event.request == nullptr ? event.type : event.request->type;
     row.steps = event.steps;
     row.faults = event.faults;
     row.is_violation = (event.is_step() || event.kind == RowKind::kOutput) &&
@@ -210,13 +215,8 @@ class RowWriter {
   Cells Brief(const RunEvent& step) const {
     const std::size_t scale = step.shows_state || step.input == InputKind::kBoot ? 2 : 1;
     Cells cells;
-    // A tracked value is shown once, and best where it is stored.
-    const bool stores =
-        HasValue(step.changes, tracked_) || (run_.hides_state && HasValue(step.writes, tracked_));
-    // What a call has returned, such as the keys of a list, explains what the caller does next.
-    const std::string fields = AbridgeFields(step.call.empty() ? step.fields : step.call_fields,
-                                             stores ? TrackedValues() : tracked_,
-                                             (step.request == nullptr ? scale : 2) * kFieldsWidth);
+    const std::string fields = Abridged(step.call.empty() ? step.fields : step.call_fields,
+                                        tracked_, scale * kFieldsWidth);
     const std::string input = step.request == nullptr
                                   ? InputText(step, fields)
                                   : CallText(*step.request, fields + Prefixed(", ", step.timing));
@@ -243,7 +243,8 @@ class RowWriter {
       for (const Change& field : *step.state) {
         if (IsUnchanged(field, step) && variables_.contains(field.path)) held.push_back(field);
       }
-      AddHeld(step, ShowBriefChanges(WithoutPrefix(step, std::move(held)), {}, kUnchangedWidth),
+      AddHeld(step,
+              ShowBriefChanges(WithoutPrefix(step, RarestFirst(step, held)), {}, kUnchangedWidth),
               cells);
       // A handler that throws, or has not synced yet, may have changed more than it has reported.
       if (run_.hides_state && !cells.unchanged.empty()) cells.unchanged.back() += " (as reported)";
@@ -261,9 +262,27 @@ class RowWriter {
 
   // "PutObject{key a} at r2, late: {status ok}"
   std::string CallText(const RunEvent& request, const std::string& reply) const {
-    return absl::StrCat(request.type, AbridgeFields(request.call_fields, tracked_, kFieldsWidth),
-                        " at ", request.node.value_or(NodeId()).ToString(),
-                        Prefixed(", ", request.timing), ": ", reply);
+    return absl::StrCat(request.type, Abridged(request.call_fields, tracked_, kFieldsWidth), " at ",
+                        request.node.value_or(NodeId()).ToString(), Prefixed(", ", request.timing),
+                        ": ", reply);
+  }
+
+  // A field that seldom changes says more than a counter that always does. Further elements of one
+  // list or table come last.
+  std::vector<Change> RarestFirst(const RunEvent& step, const std::vector<Change>& changes) const {
+    std::map<std::string, std::size_t> seen;
+    std::multimap<std::pair<std::size_t, std::size_t>, const Change*> ranked;
+    for (const Change& change : changes) {
+      const std::string field = FieldOfPath(change.path);
+      const auto frequency = frequencies_.find({RoleOf(run_, step), field});
+      ranked.emplace(
+          std::pair(seen[field]++, frequency == frequencies_.end() ? SIZE_MAX : frequency->second),
+          &change);
+    }
+    std::vector<Change> sorted;
+    sorted.reserve(ranked.size());
+    for (const auto& [rank, change] : ranked) sorted.push_back(*change);
+    return sorted;
   }
 
   std::vector<Change> WithoutPrefix(const RunEvent& step, std::vector<Change> changes) const {
@@ -275,16 +294,13 @@ class RowWriter {
 
   void AddChanges(const RunEvent& step, std::size_t scale, Cells& cells) const {
     // The row of an invocation has the operation already.
-    std::vector<Change> changes = WithoutPrefix(step, step.changes);
+    std::vector<Change> changes = WithoutPrefix(step, RarestFirst(step, step.changes));
     std::erase_if(changes, [&step](const Change& change) {
       return step.input == InputKind::kInvoke && change.after == '"' + step.text + '"';
     });
     const bool has_role = std::ranges::count(changes, "role", &Change::path) > 0;
     if (!step.new_role.empty() && !has_role) cells.state.push_back(step.new_role);
-    const bool violates = run_.violation.has_value() && run_.violation->step == step.step;
-    const std::size_t width = violates ? kViolationWidth : scale * kChangesWidth;
-    Append(ShowBriefChanges(changes, step.is_terse ? TrackedValues() : tracked_, width),
-           cells.state);
+    Append(ShowBriefChanges(changes, tracked_, scale * kChangesWidth), cells.state);
     if (!step.doubt.empty()) cells.state.push_back(step.doubt);
     // A pure step's changes say what it writes, unless that is where it went wrong.
     if (!step.writes.empty() && (run_.hides_state || step.shows_writes)) {
@@ -292,7 +308,6 @@ class RowWriter {
       writes[0].insert(0, "writes ");
       Append(std::move(writes), cells.state);
     }
-    if (!step.shows_state && !run_.hides_state && !cells.state.empty()) return;
     for (const std::string& mark : step.marks) cells.state.push_back("[" + mark + "]");
   }
 
@@ -304,7 +319,9 @@ class RowWriter {
 
   const RunEvents& run_;
   const TrackedValues& tracked_;
-  std::set<std::string> variables_;         // the paths that change in some node, and their parents
+  std::set<std::string> variables_;  // the paths that change in some node, and their parents
+  // By role and field: how many steps change it.
+  std::map<std::pair<std::string_view, std::string>, std::size_t> frequencies_;
   std::map<NodeId, std::size_t> prefixes_;  // see LengthOfSharedPrefix()
 };
 
@@ -323,20 +340,6 @@ std::vector<Row> RowsOf(const RunEvents& run, const TrackedValues& tracked) {
     rows.push_back(writer.RowOf(event));
   }
   return rows;
-}
-
-std::vector<std::size_t> HeightsOfEvents(const RunEvents& run, const TrackedValues& tracked) {
-  const RowWriter writer(run, tracked);
-  std::vector<Row> rows;
-  for (const RunEvent& event : run.events) {
-    if (event.omitted == Omitted::kNo) rows.push_back(writer.RowOf(event));
-  }
-  const std::vector<std::size_t> of_rows = HeightsOfRows(rows);
-  std::vector<std::size_t> heights;
-  auto next = of_rows.begin();
-  for (const RunEvent& event : run.events)
-    heights.push_back(event.omitted == Omitted::kNo ? *next++ : 0);
-  return heights;
 }
 
 }  // namespace stampede::report

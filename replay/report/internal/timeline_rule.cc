@@ -4,8 +4,8 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -13,93 +13,61 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/report/internal/timeline_calls.h"
 #include "stampede/replay/report/named_in_text.h"
-#include "stampede/replay/same_finding.h"
 
 namespace stampede::report {
 namespace {
 
-// Fewer repetitions than these are not worth folding.
-constexpr std::size_t kMinIdleRepeats = 3;
-constexpr std::size_t kMinRepeats = 7;
-// The lines for the timeline and the violation's details, with which a finding has at most 80.
-constexpr std::size_t kUsualLines = 58;
-constexpr std::size_t kMinLines = 30;
-// Only beyond this are steps left out that repeat no other.
-constexpr std::size_t kMaxLines = 200;
-// In a loop with more kinds of steps, those of different nodes are one kind.
+// The rows of a page. Operations, restarts and faults come first, but they leave the other steps
+// some rows, even if the page then grows.
+constexpr std::size_t kRowsOfPage = 32;
+constexpr std::size_t kMinRowsOfSteps = 20;
+constexpr std::size_t kMaxRowsOfContext = 40;
+constexpr std::size_t kMinRoundsOfLoop = 3;
 constexpr std::size_t kMaxRowsOfLoop = 6;
 constexpr std::size_t kMaxStatesOfLoop = 3;
 constexpr std::size_t kMaxLinesOfBinaries = 36;
 
-using Repeats = std::map<std::string, std::vector<RunEvent*>>;
+using Kinds = std::map<std::string, std::vector<RunEvent*>>;
 
-// What does not happen has no causal past, and the step at the deadline is any step.
+// The step at the deadline of a stuck run is any step.
 bool IsStuck(const RunEvents& run) {
   return run.violation.has_value() &&
          (IsOfLiveness(run.violation->invariant) || run.violation->invariant == kStormName);
 }
 
-bool IsCounted(const RunEvent& event) {
-  return event.omitted != Omitted::kNo && event.omitted != Omitted::kRoutine &&
-         event.omitted != Omitted::kMerged;
-}
-
-// A broadcast counts once. What a fault has taken, and a call without an answer, stand out.
-std::string KindOfOutputs(const RunEvent& event) {
-  std::vector<std::string> types;
-  bool has_loss = false;
+// Equal for events that do the same with other values, or at another node of the same role.
+std::string KindOf(const RunEvents& run, const RunEvent& event) {
+  std::set<std::string> parts(event.marks.begin(), event.marks.end());
+  for (const Change& change : event.changes) parts.insert("." + FieldOfPath(change.path));
   for (const Output& output : event.outputs) {
-    if (types.empty() || types.back() != output.type) types.push_back(output.type);
-    has_loss |= output.is_lost() || (!output.key.empty() && output.received == 0);
+    parts.insert(">" + output.type);
+    const bool is_unanswered = !output.key.empty() && output.received == 0;
+    if (output.is_lost() || is_unanswered) parts.insert("!");
   }
-  return absl::StrJoin(types, ",") + (has_loss ? "!" : "");
+  return absl::StrCat(std::string(RoleOf(run, event)), "|", event.type, "|",
+                      event.timing_type == "early" ? "early" : "", "|", event.new_role, "|",
+                      absl::StrJoin(parts, ","),
+                      event.request == nullptr ? "" : "|" + KindOf(run, *event.request));
 }
 
-// Equal for events that do the same with other values.
-std::string KindOf(const RunEvent& event, bool of_any_node) {
-  std::string kind =
-      absl::StrCat(event.type, "|", event.timing_type, "|", KindOfOutputs(event), "|",
-                   event.new_role, "|", event.results.size(), "|", absl::StrJoin(event.marks, ","));
-  if (event.request != nullptr) absl::StrAppend(&kind, "|", KindOf(*event.request, true));
-  if (of_any_node) return kind;
-  std::set<std::string> fields;
-  for (const Change& change : event.changes)
-    fields.insert(change.path.substr(0, change.path.find('.')));
-  for (const std::string& line : event.log) fields.insert(stampede::internal::WithoutData(line));
-  return absl::StrCat(event.node.value_or(NodeId()).code(), "|", kind, "|",
-                      event.kind == RowKind::kFault ? event.text : absl::StrJoin(fields, ","));
-}
-
-// A poll, or a loss on a cut link. "" if the event changes something.
-std::string IdleKindOf(const RunEvent& event) {
-  if (event.kind == RowKind::kOperation || !event.changes.empty() || !event.writes.empty())
-    return "";
+// Equal for the steps of a poll. "" if the step changes something.
+std::string IdleKindOf(const RunEvents& run, const RunEvent& event) {
   const RunEvent* request = event.request;
-  if (request != nullptr && !request->changes.empty()) return "";
-  return absl::StrCat(KindOf(event, false), "|", event.from, "|",
-                      event.call.empty() ? event.fields : event.call_fields, "|",
+  if (event.kind != RowKind::kStep || !event.changes.empty() || !event.writes.empty() ||
+      (request != nullptr && !request->changes.empty()))
+    return "";
+  return absl::StrCat(KindOf(run, event), "|", event.node.value_or(NodeId()).code(), "|",
+                      event.from, "|", event.call.empty() ? event.fields : event.call_fields, "|",
                       request == nullptr ? "" : request->call_fields);
 }
 
-Repeats GroupBy(RunEvents& run, const std::function<std::string(const RunEvent&)>& kind_of) {
-  Repeats repeats;
-  for (RunEvent& event : run.events) {
-    if (event.omitted != Omitted::kNo || (!event.is_step() && event.kind != RowKind::kFault))
-      continue;
-    if (std::string kind = kind_of(event); !kind.empty()) repeats[kind].push_back(&event);
-  }
-  return repeats;
+bool IsCandidate(const RunEvent& event) {
+  return event.omitted == Omitted::kNo && (event.is_step() || event.kind == RowKind::kFault);
 }
 
-// Keeps the first and the last few of each kind that has at least `least` events.
-void Fold(const Repeats& repeats, std::size_t least, std::size_t first, std::size_t last) {
-  for (const auto& [kind, events] : repeats) {
-    if (events.size() < least) continue;
-    for (RunEvent* event : std::span(events).subspan(first, events.size() - first - last)) {
-      if (!event->is_pinned) event->omitted = Omitted::kRepeated;
-    }
-    if (last == 0 && !events[0]->is_pinned) events[0]->times = events.size();
-  }
+// What is done to the cluster, as opposed to what it does.
+bool IsContext(const RunEvent& event) {
+  return event.kind != RowKind::kStep || event.shows_writes || event.type == "restart";
 }
 
 // Whether the events would have gone on: the last is no longer ago than twice their longest pause.
@@ -110,38 +78,44 @@ bool LastUntil(Time end, const std::vector<RunEvent*>& events) {
   return events.back()->at + longest * 2 >= end;
 }
 
-// The loop is what repeats in the second half of the healed run, up to its end. Shows the last step
-// of each kind, and what the replicas hold by then.
-void PinLoop(RunEvents& run) {
-  const std::uint64_t end = run.links.size();
-  const std::uint64_t begin = run.healed_after == end ? end / 2 : (run.healed_after + end) / 2;
-  Repeats repeats;
-  for (const bool of_any_node : {false, true}) {
-    if (of_any_node && repeats.size() <= kMaxRowsOfLoop) break;
-    repeats = GroupBy(run, [=](const RunEvent& event) {
-      return event.is_step() && event.step > begin ? KindOf(event, of_any_node) : "";
+// The steps after `begin` that repeat up to the end of the run. If they are of many kinds, nodes
+// share a row, and then all steps with one type of input.
+Kinds FindLoop(RunEvents& run, std::uint64_t begin) {
+  const std::function<std::string(const RunEvent&)> groupings[] = {
+      [&](const RunEvent& step) {
+        return step.node.value_or(NodeId()).ToString() + KindOf(run, step);
+      },
+      [&](const RunEvent& step) { return KindOf(run, step); },
+      [](const RunEvent& step) { return step.type; }};
+  Kinds loop;
+  for (const auto& group_of : groupings) {
+    loop.clear();
+    for (RunEvent& event : run.events) {
+      if (event.is_step() && IsCandidate(event) && event.step > begin)
+        loop[group_of(event)].push_back(&event);
+    }
+    std::erase_if(loop, [&run](const auto& kind) {
+      return kind.second.size() < kMinRoundsOfLoop || !LastUntil(run.events.back().at, kind.second);
     });
-    std::erase_if(repeats, [&run](const auto& kind) {
-      return kind.second.size() < kMinIdleRepeats || !LastUntil(run.events.back().at, kind.second);
-    });
+    if (loop.size() <= kMaxRowsOfLoop) break;
   }
-  std::set<std::string> kinds;
+  return loop;
+}
+
+// Shows the last round of the loop, and what the replicas hold by then.
+void PinLoop(RunEvents& run, std::uint64_t begin) {
   std::map<NodeId, RunEvent*> last_of_node;
-  for (const auto& [kind, events] : repeats) {
+  for (const auto& [kind, events] : FindLoop(run, begin)) {
     RunEvent* last = events.back();
-    kinds.insert(KindOf(*last, /*of_any_node=*/true));
-    last->may_yield = !last->is_pinned && last->step < end;
     last->is_pinned = true;
     last->times = events.size();
-    for (RunEvent* event : events) {
-      event->is_in_loop = true;
-      if (!event->is_pinned) event->omitted = Omitted::kRepeated;
-    }
+    for (RunEvent* event : events) event->is_in_loop = true;
     RunEvent*& own = last_of_node.try_emplace(last->node.value_or(NodeId()), last).first->second;
     own = std::max(own, last);
   }
   // A larger cluster has the nodes that the violation compares, or else the first few.
-  const std::vector<NodeId> named = NamedIn(*run.violation, end, run.nodes, run.layout).nodes;
+  const std::vector<NodeId> named =
+      NamedIn(*run.violation, run.links.size(), run.nodes, run.layout).nodes;
   std::vector<RunEvent*> of_replicas;
   for (const auto& [node, event] : last_of_node) {
     if (!node.is_client()) of_replicas.push_back(event);
@@ -151,28 +125,14 @@ void PinLoop(RunEvents& run) {
   });
   of_replicas.resize(std::min(of_replicas.size(), kMaxStatesOfLoop));
   for (RunEvent* event : of_replicas) event->shows_state = true;
-  // The earlier rounds of the loop.
-  for (RunEvent& event : run.events) {
-    if (event.is_step() && event.step > run.healed_after && event.omitted == Omitted::kNo &&
-        !event.is_pinned && !IdleKindOf(event).empty() && kinds.contains(KindOf(event, true)))
-      event.omitted = Omitted::kRepeated;
-  }
 }
 
 // No step that is shown after it, but the one at the deadline, is outside of the loop.
 void MarkStartOfLoop(RunEvents& run) {
   RunEvent* first = nullptr;
-  std::set<std::string> kinds;
   for (RunEvent& event : run.events) {
     if (event.omitted != Omitted::kNo || !event.is_step()) continue;
-    // Such as a client's retry, whose period is too long for it to count as a part of the loop.
-    const bool repeats = !kinds.insert(KindOf(event, /*of_any_node=*/true)).second;
-    if (first != nullptr && !event.is_in_loop && !event.is_pinned && repeats &&
-        event.request == nullptr) {
-      event.omitted = Omitted::kRepeated;
-      continue;
-    }
-    if (event.is_in_loop && first == nullptr && event.times > 0) first = &event;
+    if (first == nullptr && event.times > 0) first = &event;
     if (!event.is_in_loop && event.step != run.links.size()) first = nullptr;
   }
   if (first != nullptr) first->begins_loop = true;
@@ -201,18 +161,48 @@ void PinViolation(const Violation& violation, RunEvents& run) {
   }
 }
 
-void PinValues(const TrackedValues& tracked, RunEvents& run) {
-  std::set<NodeId> reached;
+// Omits the candidates that are not pinned and do not fit. After step `last_repeat`, only the first
+// step of a kind may get a row.
+void RankEvents(RunEvents& run, std::uint64_t last_repeat) {
+  Kinds kinds;
   for (RunEvent& event : run.events) {
-    if (!event.is_step() || event.is_routine) continue;
-    const bool arrives =
-        tracked.AreIn(event.fields) && reached.insert(event.node.value_or(NodeId())).second;
-    const bool has_value = arrives || tracked.AreIn(event.text) ||
-                           HasValue(event.changes, tracked) ||
-                           (run.hides_state && HasValue(event.writes, tracked));
-    event.may_yield = has_value && !event.is_pinned && event.kind == RowKind::kStep;
-    event.is_pinned |= has_value;
+    if (IsCandidate(event)) kinds[KindOf(run, event)].push_back(&event);
   }
+  struct Ranked {
+    bool repeats;
+    std::size_t frequency;
+    RunEvent* event;
+  };
+  std::vector<Ranked> ranked;
+  std::size_t rows = 0;
+  std::set<std::string> polls;
+  for (const auto& [kind, events] : kinds) {
+    for (RunEvent* event : events) {
+      const bool repeats = event != events.front();
+      const std::string poll = IdleKindOf(run, *event);
+      const bool says_nothing = (!poll.empty() && !polls.insert(poll).second) ||
+                                (repeats && event->step > last_repeat && event->is_step());
+      rows += event->is_pinned ? 1 : 0;
+      if (event->is_pinned) continue;
+      event->omitted = Omitted::kLowRank;
+      if (!says_nothing) ranked.push_back({repeats, events.size(), event});
+    }
+  }
+  // The later event wins a tie.
+  std::ranges::sort(ranked, [](const Ranked& a, const Ranked& b) {
+    return std::tie(a.repeats, a.frequency, b.event) < std::tie(b.repeats, b.frequency, a.event);
+  });
+  const auto show = [&ranked](bool of_context, std::size_t most) {
+    std::size_t shown = 0;
+    for (const Ranked& one : ranked) {
+      if (shown == most || IsContext(*one.event) != of_context) continue;
+      one.event->omitted = Omitted::kNo;
+      ++shown;
+    }
+    return shown;
+  };
+  rows += show(/*of_context=*/true, kMaxRowsOfContext);
+  show(/*of_context=*/false, kRowsOfPage - std::min(rows, kRowsOfPage - kMinRowsOfSteps));
 }
 
 void RankLines(RunEvents& run) {
@@ -229,151 +219,18 @@ void RankLines(RunEvents& run) {
   }
 }
 
-// The row that counts a gap takes as much room as one event.
-void CloseSmallGaps(RunEvents& run) {
-  std::vector<RunEvent*> gap;
-  for (RunEvent& event : run.events) {
-    if (IsCounted(event)) gap.push_back(&event);
-    if (event.omitted != Omitted::kNo && &event != &run.events.back()) continue;
-    if (gap.size() == 1) gap[0]->omitted = Omitted::kNo;
-    gap.clear();
-  }
-}
-
-// Leaves out one row after another until a timeline fits its lines.
-class Fitter {
- public:
-  Fitter(const TrackedValues& tracked, RunEvents& run) : run_(run), is_stuck_(IsStuck(run)) {
-    const std::vector<std::size_t> heights = HeightsOfEvents(run, tracked);
-    bool is_after_gap = false;
-    for (std::size_t i = 0; i < run.events.size(); ++i) {
-      RunEvent& event = run.events[i];
-      is_after_gap |= IsCounted(event);
-      if (event.omitted != Omitted::kNo) continue;
-      lines_ += heights[i] + (is_after_gap ? 1 : 0);
-      rows_.push_back({&event, heights[i], std::exchange(is_after_gap, false)});
-    }
-  }
-
-  bool fits() const { return lines_ <= UsualLines(); }
-
-  // Each round leaves out rows that say more than those of the round before. Up to the last, every
-  // kind of step keeps a row.
-  void Fit() {
-    const auto any_node = [](const RunEvent& event) { return KindOf(event, true); };
-    const auto idle = [&](const RunEvent& event) {
-      return IdleKindOf(event).empty() || event.faults > 0 ? "" : any_node(event);
-    };
-    const auto plain = [&](const RunEvent& event) {
-      return event.kind == RowKind::kStep && event.faults == 0 ? any_node(event) : "";
-    };
-    // The one heartbeat timer that sends nothing is no repetition of the others.
-    std::map<std::string, std::size_t> in_run;
-    for (const RunEvent& event : run_.events) ++in_run[any_node(event)];
-    const auto type = [&](const RunEvent& event) {
-      const bool is_rare = event.faults == 0 && in_run[any_node(event)] < kMinIdleRepeats;
-      return event.kind == RowKind::kOperation || is_rare ? ""
-                                                          : event.type + "|" + event.timing_type;
-    };
-    // What goes wrong in a stuck run comes early, and in another run late.
-    const std::size_t first = is_stuck_ ? 1 : 0;
-    Thin(idle, first, 1 - first);
-    Thin(any_node, 2, 2);
-    // An early timer is a cause. The other faults of steps mostly follow from one.
-    for (const ShownRow& row : rows_) row.event->is_pinned |= row.event->timing_type == "early";
-    Thin(any_node, 1, 1);
-    Thin([](const RunEvent& event) { return event.is_in_loop ? event.type : ""; }, 0, 1,
-         /*pins_yield=*/true);
-    Thin(plain, first, 1 - first);
-    Thin(type, 1, 1);
-    Thin(type, first, 1 - first);
-    // Each replica of a log stores, applies and compacts the values that the violation names.
-    if (!is_stuck_) Thin(plain, 1, 1, /*pins_yield=*/true);
-    if (!is_stuck_) Thin(type, 1, 1, /*pins_yield=*/true);
-    CutMiddle();
-    RestoreLoneRows();
-  }
-
- private:
-  struct ShownRow {
-    RunEvent* event;
-    std::size_t height;
-    bool is_after_gap;
-  };
-
-  std::size_t UsualLines() const {
-    const std::size_t details = run_.violation.has_value() ? run_.violation->details.size() : 0;
-    return kUsualLines - std::min(details, kUsualLines - kMinLines);
-  }
-  bool IsShown(std::size_t row) const { return rows_[row].event->omitted == Omitted::kNo; }
-
-  void Omit(std::size_t row, Omitted why) {
-    rows_[row].event->omitted = why;
-    // The gaps on both sides become one, which takes a line.
-    const bool has_next = row + 1 < rows_.size();
-    const bool has_gap_before = rows_[row].is_after_gap || (row > 0 && !IsShown(row - 1));
-    const bool has_gap_after = has_next && (rows_[row + 1].is_after_gap || !IsShown(row + 1));
-    lines_ = lines_ + 1 - rows_[row].height - (has_gap_before ? 1 : 0) - (has_gap_after ? 1 : 0);
-  }
-
-  // Keeps the first and the last few of each kind.
-  void Thin(const std::function<std::string(const RunEvent&)>& kind_of, std::size_t first,
-            std::size_t last, bool pins_yield = false) {
-    if (fits()) return;
-    std::map<std::string, std::vector<std::size_t>> kinds;
-    for (std::size_t row = 0; row < rows_.size(); ++row) {
-      const RunEvent& event = *rows_[row].event;
-      if (IsShown(row) && (event.is_step() || event.kind == RowKind::kFault))
-        kinds[kind_of(event)].push_back(row);
-    }
-    kinds.erase("");
-    std::vector<std::size_t> spare;
-    for (const auto& [kind, rows] : kinds) {
-      for (std::size_t i = first; i + last < rows.size(); ++i) {
-        const RunEvent& event = *rows_[rows[i]].event;
-        if (!event.is_pinned || (pins_yield && event.may_yield && !event.shows_state))
-          spare.push_back(rows[i]);
-      }
-    }
-    std::ranges::sort(spare);
-    if (is_stuck_) std::ranges::reverse(spare);
-    for (const std::size_t row : spare) {
-      if (!fits()) Omit(row, Omitted::kRepeated);
-    }
-  }
-
-  void CutMiddle() {
-    constexpr std::size_t kRowsOfEachEnd = 20;
-    std::vector<std::size_t> shown;
-    for (std::size_t row = 0; row < rows_.size(); ++row) {
-      if (IsShown(row)) shown.push_back(row);
-    }
-    for (std::size_t i = kRowsOfEachEnd; i + kRowsOfEachEnd < shown.size() && lines_ > kMaxLines;
-         ++i) {
-      if (!rows_[shown[i]].event->is_crash) Omit(shown[i], Omitted::kLowRank);
-    }
-  }
-
-  // Its gap takes as much room.
-  void RestoreLoneRows() {
-    for (std::size_t row = 1; row + 1 < rows_.size(); ++row) {
-      if (rows_[row].height == 1 && IsShown(row - 1) && IsShown(row + 1) &&
-          !rows_[row].is_after_gap && !rows_[row + 1].is_after_gap)
-        rows_[row].event->omitted = Omitted::kNo;
-    }
-  }
-
-  RunEvents& run_;
-  const bool is_stuck_;
-  std::vector<ShownRow> rows_;
-  std::size_t lines_ = 0;
-};
-
 }  // namespace
 
 RunEvent* FindStep(RunEvents& run, std::uint64_t step) {
   const auto found = std::ranges::lower_bound(run.events, step, {}, &RunEvent::step);
   return found != run.events.end() && found->step == step && found->is_step() ? &*found : nullptr;
+}
+
+std::string_view RoleOf(const RunEvents& run, const RunEvent& event) {
+  if (!event.node.has_value()) return "";
+  if (event.node->is_client()) return "client";
+  const bool has_role = run.layout.is_declared() && event.node->index() < run.layout.replicas();
+  return has_role ? run.layout.GroupOf(*event.node).role->name : "replica";
 }
 
 TrackedValues ValuesOfViolation(const RunEvents& run) {
@@ -385,37 +242,38 @@ TrackedValues ValuesOfViolation(const RunEvents& run) {
   return {run.violation->summary + "\n" + absl::StrJoin(run.violation->details, "\n"), operations};
 }
 
-void ChooseEvents(const TrackedValues& tracked, RunEvents& run) {
-  const bool is_stuck = IsStuck(run);
-  const bool has_past = run.violation.has_value() && !is_stuck;
-  std::vector<std::uint64_t> past;
-  if (has_past) past = CausalPast(run.links, run.nodes, &*run.violation);
+void ChooseEvents(RunEvents& run) {
   if (run.violation.has_value()) PinViolation(*run.violation, run);
-  PinValues(tracked, run);
   for (RunEvent& event : run.events) {
-    if (event.kind != RowKind::kStep || event.is_pinned || event.faults > 0) continue;
-    if (has_past && !std::ranges::binary_search(past, event.step))
-      event.omitted = Omitted::kUnrelated;
-    if (event.is_routine) event.omitted = Omitted::kRoutine;
+    if (event.kind == RowKind::kStep && event.is_routine && !event.is_pinned && !IsContext(event) &&
+        event.faults == 0)
+      event.omitted = Omitted::kRoutine;
   }
   MergeCalls(run);
-  if (is_stuck) PinLoop(run);
-  Fold(GroupBy(run, IdleKindOf), kMinIdleRepeats, 1, 0);
-  // The last steps of a stuck run are those of its loop.
-  Fold(GroupBy(run, [](const RunEvent& event) { return KindOf(event, /*of_any_node=*/false); }),
-       kMinRepeats, 2, is_stuck ? 1 : 2);
+  // The loop of a stuck run is what repeats in the second half of the time since it healed.
+  const std::uint64_t end = run.links.size();
+  const std::uint64_t middle = run.healed_after == end ? end / 2 : (run.healed_after + end) / 2;
+  if (IsStuck(run)) PinLoop(run, middle);
+  RankEvents(run, IsStuck(run) ? middle : end);
   RankLines(run);
-  CloseSmallGaps(run);
-  if (!Fitter(tracked, run).fits()) {
-    // A client's state only repeats its operation.
-    for (RunEvent& event : run.events) event.is_terse = event.node.value_or(NodeId()).is_client();
-    Fitter(tracked, run).Fit();
-  }
   for (const RunEvent& event : run.events) {
     if (event.request != nullptr && event.omitted != Omitted::kNo)
       FindStep(run, event.request->step)->omitted = event.omitted;
   }
   MarkStartOfLoop(run);
+}
+
+void AnswerQuery(const RowChoice& choice, RunEvents& run) {
+  const std::vector<std::uint64_t> chain = StepsBehind(run.links, {choice.why});
+  const TrackedValues value(choice.follow);
+  for (RunEvent& event : run.events) {
+    const bool has_value =
+        event.has_value || (event.kind == RowKind::kOutput && value.AreIn(event.text));
+    const bool is_in_chain = event.is_step() && std::ranges::binary_search(chain, event.step);
+    // A crash may be where the value goes.
+    const bool follows = choice.follow.empty() || has_value || event.is_crash;
+    if (!follows || (choice.why != 0 && !is_in_chain)) event.omitted = Omitted::kLowRank;
+  }
 }
 
 }  // namespace stampede::report

@@ -1,5 +1,4 @@
-// The rule for what a finding shows: the faults, the operations and the violation's causal past,
-// with repetitions folded.
+// The rule for which steps a finding shows.
 #ifndef STAMPEDE_REPLAY_REPORT_INTERNAL_TIMELINE_RULE_H_
 #define STAMPEDE_REPLAY_REPORT_INTERNAL_TIMELINE_RULE_H_
 
@@ -9,10 +8,13 @@ namespace stampede::report {
 
 TrackedValues ValuesOfViolation(const RunEvents& run);
 
-// Sets the verdict of each event. Never folded are crashes, the faults of nodes and links, the
-// steps that the violation names, and those that write, move or remove a value that it names. The
-// lines of binaries have no causal past, so the highest ranks are shown.
-void ChooseEvents(const TrackedValues& tracked, RunEvents& run);
+// Sets the verdict of each event. A mistake makes a node do something unusual, and may do so long
+// before the violation. So the first step of each kind ranks highest, and the rarest kind first.
+// The lines of binaries have a rank of their own: see line_chooser.h.
+void ChooseEvents(RunEvents& run);
+
+// The same for RowChoice::is_query().
+void AnswerQuery(const RowChoice& choice, RunEvents& run);
 
 }  // namespace stampede::report
 

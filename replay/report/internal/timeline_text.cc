@@ -1,7 +1,7 @@
 // Prints a timeline as a table, and counts what it leaves out.
 #include <algorithm>
+#include <iterator>
 #include <map>
-#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,33 +23,6 @@ void AddCount(std::uint64_t count, const char* one, const char* many,
               std::vector<std::string>& counts) {
   if (count > 0)
     counts.push_back(stampede::internal::WithCommas(count) + " " + (count == 1 ? one : many));
-}
-
-Row GapOf(std::span<const Row> rows) {
-  Row gap;
-  gap.kind = RowKind::kGap;
-  gap.step = rows.front().step;
-  gap.at = rows.front().at;
-  std::uint64_t lines = 0;
-  std::vector<std::string> types;
-  for (const Row& row : rows) {
-    if (row.omitted == Omitted::kMerged) continue;
-    gap.steps += row.steps;
-    gap.faults += row.faults;
-    lines += row.kind == RowKind::kOutput ? 1 : 0;
-    if (row.omitted != Omitted::kRoutine && !row.type.empty() &&
-        std::ranges::count(types, row.type) == 0)
-      types.push_back(row.type);
-  }
-  std::vector<std::string> counts;
-  AddCount(gap.steps, "step", "steps", counts);
-  AddCount(lines, "line", "lines", counts);
-  AddCount(gap.faults, "fault", "faults", counts);
-  constexpr std::size_t kMaxTypes = 5;
-  gap.brief.event =
-      absl::StrCat(stampede::internal::ListOf(counts, " and "), types.empty() ? "" : ": ",
-                   stampede::internal::ListOf(types, ", ", kMaxTypes));
-  return gap;
 }
 
 std::size_t LettersIn(std::string_view text) {
@@ -76,6 +49,19 @@ std::vector<std::string> Wrapped(const std::vector<std::string>& items, const ch
     }
   }
   return lines;
+}
+
+// Splits the items that are wider than a line at their commas, which Wrapped() puts back.
+std::vector<std::string> Pieces(const std::vector<std::string>& items, std::size_t width) {
+  std::vector<std::string> pieces;
+  for (const std::string& item : items) {
+    if (LettersIn(item) + 3 <= width) {
+      pieces.push_back(item);
+      continue;
+    }
+    for (const absl::string_view piece : absl::StrSplit(item, ", ")) pieces.emplace_back(piece);
+  }
+  return pieces;
 }
 
 // Keeps what a step sends in one line, unless that takes another.
@@ -110,14 +96,8 @@ class Table {
     head += "event";
     if (has_state) PadTo(state_column(), head);
     lines_.push_back({head + (has_state ? "state" : "")});
-    for (const Row& row : rows) {
-      const std::size_t before = lines_.size();
-      Add(row);
-      heights_.push_back(lines_.size() - before);
-    }
+    for (const Row& row : rows) Add(row);
   }
-
-  const std::vector<std::size_t>& heights() const { return heights_; }
 
   std::vector<TableLine> Take() && { return std::move(lines_); }
 
@@ -148,8 +128,8 @@ class Table {
       const Row& row, std::size_t event_width) const {
     const Cells& cells = CellsOf(row);
     const std::size_t width = room() - event_width - 2;
-    std::vector<std::string> state = Wrapped(cells.state, "", ",", width);
-    for (std::string& line : Wrapped(cells.unchanged, "unchanged: ", ",", width))
+    std::vector<std::string> state = Wrapped(Pieces(cells.state, width), "", ",", width);
+    for (std::string& line : Wrapped(Pieces(cells.unchanged, width), "unchanged: ", ",", width))
       state.push_back(std::move(line));
     // What a program has printed stays in one line, so that grep finds it.
     if (state.empty() && (whole_ || row.kind == RowKind::kOutput))
@@ -205,24 +185,14 @@ class Table {
   std::size_t event_width_ = 0;
   std::size_t event_column_ = 0;
   std::vector<TableLine> lines_;
-  std::vector<std::size_t> heights_;  // by row
 };
 
 }  // namespace
 
 std::vector<Row> BriefRows(const Timeline& timeline) {
-  const auto is_shown = [](const Row& row) { return row.omitted == Omitted::kNo; };
   std::vector<Row> rows;
-  for (auto next = timeline.rows.begin(); next != timeline.rows.end();) {
-    const auto end = std::find_if(next, timeline.rows.end(), is_shown);
-    if (std::any_of(next, end, [](const Row& row) {
-          return row.omitted != Omitted::kRoutine && row.omitted != Omitted::kMerged;
-        }))
-      rows.push_back(GapOf({next, end}));
-    if (end == timeline.rows.end()) break;
-    rows.push_back(*end);
-    next = end + 1;
-  }
+  std::ranges::copy_if(timeline.rows, std::back_inserter(rows),
+                       [](const Row& row) { return row.omitted == Omitted::kNo; });
   return rows;
 }
 
@@ -240,11 +210,9 @@ std::string CountOmitted(const Timeline& timeline) {
   }
   std::vector<std::string> counts;
   AddCount(steps[Omitted::kRoutine], "boot or sync", "boots and syncs", counts);
-  AddCount(steps[Omitted::kUnrelated], "unrelated step", "unrelated steps", counts);
-  AddCount(steps[Omitted::kRepeated], "similar step", "similar steps", counts);
-  AddCount(steps[Omitted::kNo] + steps[Omitted::kLowRank], "middle step", "middle steps", counts);
+  AddCount(steps[Omitted::kNo] + steps[Omitted::kLowRank], "other step", "other steps", counts);
   AddCount(lines, "line of output", "lines of output", counts);
-  AddCount(faults, "similar fault", "similar faults", counts);
+  AddCount(faults, "fault", "faults", counts);
   return counts.empty() ? "" : "Not shown: " + stampede::internal::ListOf(counts, ", ") + ".";
 }
 
@@ -277,10 +245,6 @@ std::vector<TableLine> ShowTimeline(const Timeline& timeline, bool whole, std::s
                     omitted.empty() ? " has all fields." : " has them, and all fields."),
        true});
   return lines;
-}
-
-std::vector<std::size_t> HeightsOfRows(const std::vector<Row>& rows) {
-  return rows.empty() ? std::vector<std::size_t>() : Table(rows, /*whole=*/false).heights();
 }
 
 std::string EscapeControls(std::string_view text) {

@@ -109,7 +109,7 @@ std::vector<std::string> Explain(const ProtocolDriver& protocol, const scenario:
   const auto again = [&](const RunOutputs& outputs) {
     protocol.RunScenario(scenario, without_defect, outputs).status().IgnoreError();
   };
-  report.SetTimeline(report::TellRun(outcome, again, whole));
+  report.SetTimeline(report::TellRun(outcome, again, {.records_all = whole}));
   if (violation.has_value()) report.rule = RuleOf(violation->invariant, protocol);
   return report.causes.empty() ? std::vector<std::string>() : ExplainOnScreen(report, whole);
 }

@@ -98,7 +98,7 @@ def test_a_lost_value_is_followed_and_idle_polls_are_folded(tmp_path):
     said = failing_run(tmp_path, STORE, LATE_READ, bug="sweeps")
     assert "c0: read returned key-does-not-exist, expected 987654" in said
     assert re.match(r"[ \d.]+r0 +List from r1 ", row_with("blob 987654 -> none", said)), said
-    assert said.count("poll timer ->") <= 3 and "similar steps" in said, said
+    assert said.count("poll timer ->") <= 3 and "other steps" in said, said
     assert "sweeps \\x1b[2J" in said and "\x1b" not in said
     assert "reports its data" not in said
 
@@ -164,3 +164,79 @@ def test_control_characters_are_escaped(tmp_path, file):
     finding = said[said.index("VIOLATION") : said.index("Replay it")]
     assert code == 1 and r"a\x1b]0;b" in finding, said
     assert not re.search("[\x00-\x09\x0b-\x1f]", finding), finding
+
+
+# A value goes from the source through the relay, which syncs twice, to the sink.
+RELAY = """
+import os, stampede
+
+class Node(stampede.Node):
+    def on_start(self):
+        self.sent = 0
+        if self.env.id == 0:
+            self.env.set_timer("next", 0.01)
+
+    def on_timer(self, timer):
+        self.sent += 1
+        self.env.send(1, "Pass", {"batch": {"items": [self.sent], "padding": "x" * 200}})
+        if self.sent < 40:
+            self.env.set_timer("next", 0.01)
+
+    def on_message(self, message):
+        item = message.body["batch"]["items"][0]
+        if self.env.id == 1:
+            for key in "a", "b":
+                self.env.disk.put(key, 0)
+                self.env.disk.sync()
+            self.env.send(2, "Pass", message.body)
+            if item == 3:
+                self.env.report(state={"owner": "nobody"})
+        assert self.env.id == 1 or item != int(os.environ.get("BUG") or 0), "the sink refuses"
+
+roles = [stampede.Role(name) for name in ("source", "relay", "sink")]
+stampede.serve(Node, name="t", messages=["Pass"], timers=["next"], layout=roles)
+"""
+
+
+def replay_relay(folder, *options, bug="40"):
+    (folder / "node.py").write_text(RELAY)
+    scenario = {"version": 3, "protocol": "t", "steps": [{"run": "500ms"}], "expect": "pass"}
+    (folder / "s.json").write_text(json.dumps(scenario))
+    node = shlex.join([sys.executable, "node.py"])
+    code, said = stampede("replay", "s.json", *options, node=node, cwd=folder, env={"BUG": bug})
+    rows = re.findall(r"^ *[!x]? +(\d+) +[\d.]+ (source|relay|sink) ", said, re.MULTILINE)
+    return code, said, [(int(step), node) for step, node in rows]
+
+
+def test_an_early_rare_step_has_a_row_with_its_nested_field(tmp_path):
+    code, said, rows = replay_relay(tmp_path)
+    assert code == 1 and len(rows) < 40 and rows[-1][0] > 200, said
+    assert "items [3]" in " ".join(row_with("nobody", said).split()), said
+
+
+@pytest.mark.parametrize("bug", ["40", ""])
+def test_follow_prints_the_steps_that_hold_a_value_in_failing_and_passing_runs(tmp_path, bug):
+    code, said, rows = replay_relay(tmp_path, "--follow", 3, bug=bug)
+    assert code == bool(bug) and [node for _, node in rows] == ["source", "relay", "sink"], said
+    assert said.count("x" * 200) == 4, said
+
+
+def test_follow_and_why_say_what_the_run_lacks(tmp_path):
+    code, said, rows = replay_relay(tmp_path, "--follow", 41)
+    assert (code, rows) == (1, []) and "No step holds 41" in said, said
+    code, said, _ = replay_relay(tmp_path, "--why", 9999, bug="")
+    assert code == 2 and "--why: the run ended after step" in said, said
+
+
+def test_why_and_the_trace_lead_past_syncs_to_the_sender_and_name_its_role(tmp_path):
+    _, said, rows = replay_relay(tmp_path, "--trace", "t.jsonl", bug="2")
+    lines = [json.loads(line) for line in (tmp_path / "t.jsonl").read_text().splitlines()]
+    steps = {line["step"]: line for line in lines if "input" in line}
+    last = steps[rows[-1][0]]
+    sender = steps[last["because"]]
+    assert (last["from_name"], sender["from_name"]) == ("relay", "source")
+    assert [one["to_name"] for one in sender["effects"] if "send" in one] == ["sink"]
+    assert lines[0]["node_names"]["r2"] == lines[-2]["node_name"] == "sink"
+    _, said, rows = replay_relay(tmp_path, "--why", last["step"], bug="2")
+    assert [node for _, node in rows] == ["source"] * 3 + ["relay", "sink"], said
+    assert [step for step, _ in rows[-2:]] == [sender["step"], last["step"]]
