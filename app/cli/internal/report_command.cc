@@ -108,21 +108,57 @@ absl::Status CheckReportOptions(ReportOptions& options) {
 }
 
 // Makes `run` and records it for the report.
-absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, bool without_defect,
-                                           const ReportOptions& options) {
-  std::shared_ptr<const internal::RunSource> source = run.source;
-  if (without_defect && source->scenario() != nullptr)
-    source = internal::SourceOfScenario(source->protocol(), *source->scenario(), true);
+absl::StatusOr<report::ReportedRun> Report(const NamedRun& run, const ReportOptions& options) {
   auto made = report::ReportOfSource(
-      *source, options.is_picture() && !options.why ? kMostInPicture : report::kAnySteps);
+      *run.source, options.is_picture() && !options.why ? kMostInPicture : report::kAnySteps);
   if (!made.ok()) return made;
+  made->run.label = options.without_defect ? "with the defect" : run.name;
   const auto add = [&](const char* what, const std::string& command) {
     made->run.commands.push_back(
-        {what, options.context.program.Recorded(command + " " + run.words)});
+        {what, options.context.program.Recorded(command + " " + run.words +
+                                                options.children.Arguments())});
   };
-  add("Replay it", made->is_outdated ? "replay --tolerant" : "replay");
-  add("Step through it", "debug");
-  if (!run.is_shrunk) add("Shrink it", "shrink");
+  const bool is_piped = run.name == "-";
+  add(is_piped ? "Replay it, with the same standard input" : "Replay it",
+      made->is_outdated ? "replay --tolerant" : "replay");
+  // The debugger reads its commands from standard input.
+  if (!is_piped) add("Step through it", "debug");
+  if (!run.is_shrunk && made->run.outcome.violation.has_value()) add("Shrink it", "shrink");
+  return made;
+}
+
+absl::StatusOr<scenario::Scenario> RecordedScenario(const internal::RunSource& source) {
+  scenario::Scenario recorded;
+  RunOutputs outputs;
+  outputs.scenario = &recorded;
+  const auto made = source.MakeWhole(outputs);
+  if (!made.ok()) return made.status();
+  return recorded;
+}
+
+// Gives the operations and faults of `run` to the protocol without its planted defect. No file or
+// seed names the resulting run, so this shows its recorded scenario, which the command includes.
+absl::StatusOr<report::ReportedRun> ReportWithoutDefect(const NamedRun& run,
+                                                        const ReportOptions& options) {
+  const ProtocolDriver& protocol = run.source->protocol();
+  const scenario::Scenario* written = run.source->scenario();
+  const bool is_written = written != nullptr && !written->defect.empty();
+  absl::StatusOr<scenario::Scenario> with = is_written ? *written : RecordedScenario(*run.source);
+  if (!with.ok()) return with.status();
+  if (with->defect.empty() || with->defect == "none")
+    return absl::InvalidArgumentError("--without-defect: this run has no planted defect");
+  // Correct code sends other messages than those that the recording names.
+  if (!is_written) with->flexible.emplace();
+  const auto without = RecordedScenario(
+      *internal::SourceOfScenario(protocol, *std::move(with), /*without_defect=*/true));
+  if (!without.ok()) return without.status();
+  const std::string text = WriteScenario(*without, protocol.vocabulary(), "");
+  auto made = report::ReportOfScenario(protocol, text);
+  if (!made.ok()) return made;
+  made->run.label = "without the defect";
+  made->run.commands.push_back(
+      {"Replay it", options.context.program.Recorded("replay -" + options.children.Arguments()) +
+                        " <<'END'\n" + text + "END"});
   return made;
 }
 
@@ -168,21 +204,13 @@ int ReportRuns(const ReportOptions& options) {
   }
   const auto report = [&] {
     std::vector<report::ReportedRun> made;
-    const auto add = [&](const NamedRun& run, bool without_defect) {
-      auto one = Report(run, without_defect, options);
+    for (std::size_t i = 0; i < runs.size() + (options.without_defect ? 1 : 0); ++i) {
+      const NamedRun& run = runs[i % runs.size()];
+      auto one = i < runs.size() ? Report(run, options) : ReportWithoutDefect(run, options);
       if (absl::IsOutOfRange(one.status())) one = TooManySteps(options.format, options.why);
       if (!one.ok()) return RefuseInput(one.status(), run.name);
       if (!one->remark.empty()) LogInfo(run.name + ": " + one->remark);
-      one->run.label = without_defect ? "without the defect" : run.name;
       made.push_back(*std::move(one));
-      return kDone;
-    };
-    for (const NamedRun& run : runs) {
-      if (const int code = add(run, false); code != kDone) return code;
-    }
-    if (options.without_defect) {
-      if (const int code = add(runs.front(), true); code != kDone) return code;
-      made.front().run.label = "with the defect";
     }
     // Scripts rely on this exit code to notice that a trace is out of date.
     const bool differs = std::ranges::any_of(made, [](const auto& one) { return one.is_outdated; });
@@ -232,7 +260,7 @@ CommandWork ReportCommand(Subcommand& command, const CommandContext& context) {
   command.AddFlag("--why", options->why,
                   "For svg and mermaid: only the steps that led to the violation");
   command.AddFlag("--without-defect", options->without_defect,
-                  "For a scenario: also show the run without its planted defect, side by side");
+                  "Also show the run without its planted defect, side by side");
   options->AddShrunk(command);
   options->children.AddTo(command);
   command.Usual({"--out", "--why", "--without-defect"});
