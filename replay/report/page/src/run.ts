@@ -32,7 +32,7 @@ export class RunModel {
   private readonly overtaken = new Set<number>(); // messages, by a later one on their link
   private readonly sentFirst: Int32Array;
   private readonly sent: Int32Array;
-  private readonly committed: Int32Array; // the highest commit of any replica before each step
+  private readonly losses = new Map<number, string>(); // by step
 
   constructor(readonly run: Run) {
     const {steps, messages} = run;
@@ -77,12 +77,8 @@ export class RunModel {
       if (messages.sentIn[message] < newest[link] || messages.copy[message]) this.overtaken.add(message);
       newest[link] = Math.max(newest[link], messages.sentIn[message]);
     }
-    this.committed = new Int32Array(this.length + 2);
-    for (let step = 1; step <= this.length; ++step) {
-      const own = this.isReplica(this.nodeOf(step)) ? steps.committed[step - 1] : 0;
-      this.committed[step + 1] = Math.max(this.committed[step], own);
-    }
     if (run.violation) {
+      this.findLosses();
       this.past = new Uint8Array(this.length + 1);
       for (const step of run.violation.past) this.past[step] = 1;
     }
@@ -167,16 +163,9 @@ export class RunModel {
   }
 
   // Describes committed entries that the step removes from its node's log, or returns "".
-  // Most violations begin with such a loss. A new epoch or a restart does not count.
+  // Most violations begin with such a loss.
   lostBy(step: number): string {
-    const before = this.before[step];
-    if (before === 0 || !this.isReplica(this.nodeOf(step))) return '';
-    const {steps} = this.run;
-    if (steps.input[step - 1] === 0 || steps.epoch[step - 1] !== steps.epoch[before - 1]) return '';
-    const had = Math.min(steps.last[before - 1], this.committed[step]);
-    const has = steps.last[step - 1];
-    if (has >= had) return '';
-    return `loses committed ${has + 1 === had ? `entry ${had}` : `entries ${has + 1}\u2013${had}`}`;
+    return this.losses.get(step) ?? '';
   }
 
   // The groups of nodes that the cuts separate from each other; null if all nodes stay connected.
@@ -202,6 +191,36 @@ export class RunModel {
     }
     if (groups < 2) return null;
     return Array.from({length: groups}, (_, wanted) => [...group.keys()].filter((node) => group[node] === wanted));
+  }
+
+  // The page knows only the lengths of logs, and a replica may hold a stale entry at a committed
+  // index. So an entry counts as committed only if the replica has committed it itself, or has
+  // appended it in a term in which its group committed that index: one leader has sent both.
+  // A new epoch or a restart is not a loss.
+  private findLosses(): void {
+    const {input, epoch, term, last, committed} = this.run.steps;
+    const groups = this.names.map((name) => name.slice(0, name.lastIndexOf('.') + 1));
+    const commits = new Map<string, number>(); // the highest, by group, epoch and term
+    const logs = this.names.map((): {term: string; from: number; to: number}[] => []); // ranges (from, to]
+    for (let i = 0; i < this.length; ++i) {
+      const node = this.nodeOf(i + 1);
+      const before = this.before[i + 1] - 1;
+      if (!this.isReplica(node) || (last[i] === last[before] && committed[i] === committed[before])) continue;
+      const continues = before >= 0 && input[i] !== 0 && epoch[i] === epoch[before];
+      const now = `${groups[node]} ${epoch[i]} ${term[i]}`;
+      const log = logs[node];
+      let had = Math.min(committed[before], last[before]);
+      while (log.length > 0 && log[log.length - 1].to > last[i]) {
+        const range = log.pop() as (typeof log)[number];
+        const commit = commits.get(range.term) ?? 0;
+        if (commit > range.from) had = Math.max(had, Math.min(commit, range.to));
+        if (range.from < last[i]) log.push({...range, to: last[i]});
+      }
+      if (!continues) continue;
+      if (had > last[i]) this.losses.set(i + 1, `loses committed ${last[i] + 1 === had ? `entry ${had}` : `entries ${last[i] + 1}\u2013${had}`}`);
+      if (last[i] > last[before]) log.push({term: now, from: last[before], to: last[i]});
+      commits.set(now, Math.max(commits.get(now) ?? 0, committed[i]));
+    }
   }
 
   private bandsOf(node: number): Band[] {
