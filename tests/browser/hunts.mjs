@@ -15,7 +15,7 @@ export function hunt() {
     version: 1, title: 'Hunt of Viewstamped Replication', runs: [], history: null,
     hunt: {
       facts: [{name: 'protocol', value: 'vsr', usual: false}, {name: 'workers', value: '2', usual: true}],
-      runs: 118000, events: 478e6, seconds: 1770, coreSeconds: 3500, findings: 5, notCovered: '', progress, growth,
+      runs: 118000, events: 478e6, seconds: 1770, shrinkSeconds: 0, coreSeconds: 3500, findings: 5, notCovered: '', progress, growth,
       groups: [
         group,
         {...group, report: 'javascript:alert(1)', picture: svg('<script>alert(1)</script>')},

@@ -1,12 +1,16 @@
 #include "stampede/hunt/folder/hunt_page.h"
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
 #include "stampede/replay/report/page.h"
+#include "stampede/sim/faults/fault_kinds.h"
 
 namespace stampede {
 namespace {
@@ -30,7 +34,36 @@ Json FactsOf(const HuntSummary& merged) {
   return facts;
 }
 
-Json CoverageOf(const NamedTotals& named) {
+// A fault that has occurred, is counted under its own name, and includes `fault`; "" if none has.
+std::string_view FaultThatIncludes(std::string_view fault, const std::vector<NamedTally>& faults) {
+  using enum FaultKind;
+  constexpr auto kPartAndWhole = std::to_array<std::pair<FaultKind, FaultKind>>({
+      {kRestart, kTargetedCrash},
+      {kRestart, kUpgrade},
+      {kPartition, kFlappingPartition},
+      {kPartition, kLastingIsolation},
+      {kOneWayPartition, kLastingOneWayIsolation},
+      {kCutLink, kLastingCuts},
+      {kPause, kLastingPause},
+      {kSlowNode, kLastingSlowNode},
+      {kClockDrift, kLastingDrift},
+      {kDrop, kLastingLoss},
+  });
+  for (const auto& [part, whole] : kPartAndWhole) {
+    if (EnumName(part) != fault) continue;
+    const auto found = std::ranges::find(faults, EnumName(whole), &NamedTally::name);
+    if (found != faults.end() && found->tally.times > 0) return EnumName(whole);
+  }
+  return "";
+}
+
+Json CoverageOf(const HuntState& state) {
+  NamedTotals named = CoveredTotals(state.counts);
+  // As in the terminal, a fault that the runs cannot have is no gap in their coverage.
+  std::erase_if(named.faults, [&](const NamedTally& fault) {
+    return fault.tally.times == 0 && !state.possible_faults.empty() &&
+           std::ranges::count(state.possible_faults, fault.name) == 0;
+  });
   Json groups = Json::array();
   const auto add = [&groups](const char* title, const std::vector<NamedTally>& tallies) {
     Json entries = Json::array();
@@ -42,6 +75,12 @@ Json CoverageOf(const NamedTotals& named) {
   add("Marks", named.marks);
   add("Message types", named.received);
   add("Fault types", named.faults);
+  for (Json& entry : groups.back()["entries"]) {
+    const std::string name = entry["name"];
+    entry["within"] = FaultThatIncludes(name, named.faults);
+    // A restart begins with a crash too, but does not count as one.
+    if (name == EnumName(FaultKind::kCrash)) entry["name"] = name + " (permanent)";
+  }
   add("Status changes", named.transitions);
   groups.back()["open"] = true;  // a protocol does not declare which are possible
   return groups;
@@ -66,7 +105,7 @@ Json StruckOf(const std::vector<NamedTally>& struck) {
 std::string AddressOf(const std::string& file, const std::string& folder) {
   std::error_code error;
   if (!fs::exists(file, error)) return "";
-  const fs::path address = fs::relative(file, folder.empty() ? "." : folder, error);
+  const fs::path address = fs::relative(file, fs::path(".") / folder, error);
   return error ? "" : address.generic_string();
 }
 
@@ -95,7 +134,7 @@ Json GroupOf(const HuntGroup& each, const std::string& page_folder) {
 }
 
 Json ProgressOf(const HuntState& state) {
-  return {{"seconds", state.seconds},
+  return {{"seconds", state.seconds - state.shrink_seconds},
           {"runs", state.made.size()},
           {"events", state.counts.events},
           {"covered", CoveredBy(state.counts)},
@@ -123,14 +162,15 @@ std::string HuntPage(const HuntSummary& merged, const std::vector<HuntState>& pr
   hunt["facts"] = FactsOf(merged);
   hunt["runs"] = merged.state.made.size();
   hunt["events"] = merged.state.counts.events;
-  hunt["seconds"] = merged.state.seconds;
+  hunt["seconds"] = merged.state.seconds - merged.state.shrink_seconds;
+  hunt["shrinkSeconds"] = merged.state.shrink_seconds;
   hunt["coreSeconds"] = merged.state.core_seconds;
   hunt["findings"] = merged.findings.size();
   hunt["groups"] = Json::array();
   for (const HuntGroup& group : merged.groups) {
     hunt["groups"].push_back(GroupOf(group, page_folder));
   }
-  hunt["coverage"] = CoverageOf(CoveredTotals(merged.state.counts));
+  hunt["coverage"] = CoverageOf(merged.state);
   hunt["struck"] = StruckOf(merged.state.counts.named.struck);
   hunt["progress"] = Json::array();
   for (const HuntState& state : progress) hunt["progress"].push_back(ProgressOf(state));

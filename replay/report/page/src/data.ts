@@ -199,7 +199,7 @@ export interface HistoryKey {
   // The longest order found, as indices of `operations`, and the state after each.
   order: number[];
   states: string[];
-  before: string; // the state before the first of these operations, if known
+  before: string; // the state before the first of these operations, if known; without any, the final state
   // The index of the operation that no order explains; -1: none.
   misfit: number;
   why: string[]; // sentences
@@ -222,7 +222,8 @@ export interface Hunt {
   facts: Fact[];
   runs: number;
   events: number;
-  seconds: number;
+  seconds: number; // of the runs, without shrinking, also in `progress`
+  shrinkSeconds: number;
   coreSeconds: number;
   findings: number;
   groups: HuntGroup[];
@@ -243,13 +244,14 @@ export interface HuntGroup {
   firstRun: number;
   replay: string; // command
   steps: string[]; // of the shrunk scenario
-  report: string; // the relative URL of the group's own page, or ""
+  report: string; // the relative path of the group's own page, or ""
   picture: string; // SVG text drawn by the command, or ""
   provisional: boolean;
 }
 export interface CoverageGroup {
   title: string; // "marks", "message types", "faults", "changes of status"
-  entries: { name: string; count: number; runs: number }[]; // count 0: never
+  // Count 0: never, unless it was a part of the fault `within`.
+  entries: { name: string; count: number; runs: number; within?: string }[];
   open?: boolean; // only the entries that occurred are known
 }
 // How often each fault (row) hit a replica in each status (column); 0: never. There are no rows if

@@ -6,8 +6,10 @@ import {picture} from './picture';
 import {copied, facts} from './rerun_panel';
 import {capital, count, counted, many} from './words';
 
-// Matches a relative URL that stays within this page's folder.
-const BESIDE = /^(?!.*\.\.)[\w\-.]+(\/[\w\-.]+)*$/;
+// The URL of a page's relative path, or "". Escaping leaves no way to name a scheme or a host.
+function urlOf(path: string): string {
+  return /^[^/].*\.html$/.test(path) ? plain(path, 2000).split('/').map(encodeURIComponent).join('/') : '';
+}
 
 export function huntView(hunt: Hunt): HTMLElement {
   const {groups} = hunt;
@@ -34,6 +36,7 @@ export function huntView(hunt: Hunt): HTMLElement {
 }
 
 function duration(seconds: number): string {
+  if (seconds > 0 && seconds < 1) return `${Number((seconds * 1000).toPrecision(3))} ms`;
   if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
   if (seconds < 7200) return `${Number((seconds / 60).toFixed(1))} min`;
   return `${Number((seconds / 3600).toFixed(1))} h`;
@@ -43,23 +46,25 @@ function rounded(value: number): string {
   if (value >= 1e9) return `${Number((value / 1e9).toFixed(2))} bn`;
   if (value >= 1e6) return `${Number((value / 1e6).toFixed(2))} M`;
   if (value >= 1e4) return `${Number((value / 1e3).toFixed(1))} k`;
-  return count(Math.round(value));
+  return value < 10 ? String(Number(value.toPrecision(2))) : count(value);
 }
 
-function figures(hunt: Hunt): [string, string][] {
-  const seconds = hunt.seconds || 1;
+function figures(hunt: Hunt): string[][] {
+  const rate = (total: number): string => (hunt.seconds > 0 ? rounded(total / hunt.seconds) : '\u2013');
   return [
     ['runs', count(hunt.runs)],
     ['events', rounded(hunt.events)],
     ['time', duration(hunt.seconds)],
+    ...(hunt.shrinkSeconds > 0 ? [['time with shrinking', duration(hunt.seconds + hunt.shrinkSeconds)]] : []),
     ['core time', duration(hunt.coreSeconds)],
-    ['runs per second', rounded(hunt.runs / seconds)],
-    ['events per second', rounded(hunt.events / seconds)],
+    ['runs per second', rate(hunt.runs)],
+    ['events per second', rate(hunt.events)],
   ];
 }
 
 function groupCard(group: HuntGroup): HTMLElement {
   const drawn = picture(group.picture, `What happens in ${group.id}`);
+  const url = urlOf(group.report);
   const signs = [group.provisional && 'not fully shrunk'].filter(Boolean);
   return h(
     'article',
@@ -71,7 +76,7 @@ function groupCard(group: HuntGroup): HTMLElement {
       h('h3', {}, `\u2717 ${group.invariant}`),
       h('p', {}, group.summary),
       h('p', {class: 'quiet'}, `${capital(many(group.count, 'finding'))}, the first in run ${count(group.firstRun)}${signs.length > 0 ? `; ${signs.join(', ')}` : ''}.`),
-      BESIDE.test(group.report) ? h('p', {}, h('a', {href: group.report}, 'Open the report')) : null,
+      url !== '' && h('p', {}, h('a', {href: url}, 'Open the report')),
       group.steps.length > 0 && h('details', {open: group.steps.length <= 6}, h('summary', {}, `Shrunk scenario: ${many(group.steps.length, 'step')}`), h('ol', {}, ...group.steps.map((step) => h('li', {}, step)))),
       group.replay !== '' && copied(group.replay),
     ),
@@ -83,21 +88,25 @@ function charts(hunt: Hunt): HTMLElement {
   const rates: [number, number][] = [];
   for (let i = 1; i < progress.length; ++i) {
     const seconds = progress[i].seconds - progress[i - 1].seconds;
-    if (seconds > 0) rates.push([progress[i].seconds, (progress[i].events - progress[i - 1].events) / seconds]);
+    // The sample after shrinking repeats the one before it, up to rounding.
+    if (seconds > 1e-6) rates.push([progress[i].seconds, (progress[i].events - progress[i - 1].events) / seconds]);
   }
+  // `growth` ends where coverage last grew, and the plateau after that is what the chart is for.
+  const covered = hunt.growth.flatMap(([runs, points], i): [number, number][] => [[runs, points], [hunt.growth[i + 1]?.[0] ?? Math.max(hunt.runs, runs), points]]);
   const all = [
     chart({title: 'Runs', across: 'time', points: progress.map((one) => [one.seconds, one.runs]), sayX: duration, sayY: rounded}),
     chart({title: 'Events', across: 'time', points: progress.map((one) => [one.seconds, one.events]), sayX: duration, sayY: rounded}),
-    chart({title: 'Events per second', across: 'time', points: rates, sayX: duration, sayY: rounded}),
+    chart({title: 'Events per second', across: 'time', points: rates, isRate: true, sayX: duration, sayY: rounded}),
     chart({title: 'Findings', across: 'time', points: progress.map((one) => [one.seconds, one.findings]), sayX: duration, sayY: rounded}),
-    chart({title: 'Points covered', across: 'runs', points: hunt.growth, sayX: rounded, sayY: rounded}),
+    chart({title: 'Points covered', across: 'runs', points: [[0, 0], ...covered], sayX: rounded, sayY: rounded}),
   ];
   return h('div', {class: 'charts'}, ...all);
 }
 
 function coverage(group: CoverageGroup): HTMLElement {
   const reached = group.entries.filter((entry) => entry.count > 0).sort((a, b) => b.count - a.count);
-  const never = group.entries.filter((entry) => entry.count === 0);
+  const never = group.entries.filter((entry) => entry.count === 0 && !entry.within);
+  const parts = group.entries.filter((entry) => entry.count === 0 && entry.within);
   const most = Math.log1p(reached[0]?.count ?? 1);
   const rows = reached.map((entry) => {
     const bar = h('span', {class: 'bar', 'aria-hidden': 'true'});
@@ -107,8 +116,9 @@ function coverage(group: CoverageGroup): HTMLElement {
   return h(
     'section',
     {class: 'coverage'},
-    h('h3', {}, `${capital(group.title)}: ${reached.length} ${group.open ? 'seen' : `of ${group.entries.length} reached`}`),
+    h('h3', {}, `${capital(group.title)}: ${reached.length + parts.length} ${group.open ? 'seen' : `of ${group.entries.length} reached`}`),
     never.length > 0 && h('p', {}, h('b', {}, `Never reached: `), never.map((entry) => entry.name).join(', '), '.'),
+    parts.length > 0 && h('p', {}, h('b', {}, 'Reached only as part of another fault: '), parts.map(({name, within}) => `${name} (${within})`).join(', '), '.'),
     rows.length > 0 &&
       h(
         'details',
@@ -125,6 +135,7 @@ interface Chart {
   title: string;
   across: string; // what the horizontal axis counts
   points: [number, number][];
+  isRate?: boolean; // other values are whole numbers
   sayX: (value: number) => string;
   sayY: (value: number) => string;
 }
@@ -134,24 +145,29 @@ const HEIGHT = 170;
 const LEFT = 72;
 const BOTTOM = 30;
 
-function chart({title, across, points, sayX, sayY}: Chart): HTMLElement | null {
+// Both axes start at 0. The grid lines are at round values, so that their labels are exact.
+function chart({title, across, points, isRate, sayX, sayY}: Chart): HTMLElement | null {
   if (points.length < 2) return null;
-  const most = points.reduce((best, [, y]) => Math.max(best, y), 0) || 1;
-  const first = points[0][0];
+  const highest = points.reduce((best, [, y]) => Math.max(best, y), 0) || 1;
+  const least = Math.max(highest / 4, isRate ? 0 : 1);
+  const step = [1, 2, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(least))).find((value) => value >= least) ?? least;
+  const lines = Math.ceil(highest / step);
+  const most = lines * step;
   const last = points[points.length - 1][0];
-  const x = (value: number): number => LEFT + ((value - first) / (last - first || 1)) * (WIDTH - LEFT - 14);
+  const x = (value: number): number => LEFT + (value / (last || 1)) * (WIDTH - LEFT - 14);
   const y = (value: number): number => HEIGHT - BOTTOM - (value / most) * (HEIGHT - BOTTOM - 16);
   const every = Math.max(Math.floor(points.length / 800), 1);
   const drawn = points.filter((_, index) => index % every === 0 || index === points.length - 1);
   const svg = s('svg', {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': plain(`${title}: ${sayY(points[points.length - 1][1])} at ${sayX(last)}`)});
-  for (const part of [0, 0.5, 1]) {
+  for (let line = 0; line <= lines; ++line) {
+    const value = line * step;
     svg.append(
-      s('line', {class: 'grid', x1: LEFT, x2: WIDTH - 14, y1: y(most * part), y2: y(most * part)}),
-      s('text', {x: LEFT - 7, y: y(most * part) + 4, 'text-anchor': 'end'}, sayY(most * part)),
+      s('line', {class: 'grid', x1: LEFT, x2: WIDTH - 14, y1: y(value), y2: y(value)}),
+      s('text', {x: LEFT - 7, y: y(value) + 4, 'text-anchor': 'end'}, sayY(value)),
     );
   }
   svg.append(
-    s('text', {x: LEFT, y: HEIGHT - 10}, sayX(first)),
+    s('text', {x: LEFT, y: HEIGHT - 10}, sayX(0)),
     s('text', {x: WIDTH - 14, y: HEIGHT - 10, 'text-anchor': 'end'}, sayX(last)),
     s('text', {class: 'quiet', x: (LEFT + WIDTH - 14) / 2, y: HEIGHT - 10, 'text-anchor': 'middle'}, across),
     s('path', {class: 'curve', d: `M${drawn.map(([a, b]) => `${x(a).toFixed(1)} ${y(b).toFixed(1)}`).join('L')}`}),
