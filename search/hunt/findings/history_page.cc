@@ -4,10 +4,12 @@
 #include <charconv>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <sstream>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "stampede/core/text/json.h"
 #include "stampede/replay/report/operations.h"
 #include "stampede/replay/report/page.h"
@@ -24,7 +26,32 @@ struct Place {
 // Maps an event's position in the history and its line in the file to a Place.
 using Placing = std::function<Place(std::uint32_t position, std::uint32_t line)>;
 
-Json KeyOf(const Explanation& explanation, const Placing& place) {
+// Changes the words of an operation, also where the sentences quote it.
+void Reword(ExplainedOperation& one, const std::string& text, const std::string& answer,
+            Explanation& explanation) {
+  if (&one == &explanation.operations[explanation.misfit] && !explanation.why.empty()) {
+    absl::StrReplaceAll({{one.text + " -> " + one.answer, text + " -> " + answer}},
+                        &explanation.why.front());
+  }
+  one.text = text;
+  one.answer = answer;
+}
+
+// The checker says "differed" of each failed cas, also if the key had no value that could differ.
+void RewordFailedCas(Explanation& explanation) {
+  const std::string differed = "differed";
+  for (ExplainedOperation& one : explanation.operations) {
+    if (one.answer == differed) Reword(one, one.text, "failed", explanation);
+  }
+  if (explanation.could != std::vector{differed}) return;
+  explanation.could = {"failed"};
+  for (std::string& why : explanation.why) {
+    absl::StrReplaceAll({{"have been differed", "have failed"}}, &why);
+  }
+}
+
+Json KeyOf(Explanation explanation, const Placing& place) {
+  RewordFailedCas(explanation);
   Json operations = Json::array();
   for (const ExplainedOperation& one : explanation.operations) {
     const Place call = place(one.call, one.call_line);
@@ -51,7 +78,7 @@ Json PlainKey(const KeyReport& key) {
   for (const std::string& state : key.finals.states) {
     plain.before += (plain.before.empty() ? "" : " or ") + state;
   }
-  Json json = KeyOf(plain, {});
+  Json json = KeyOf(std::move(plain), {});
   json["misfit"] = -1;
   return json;
 }
@@ -119,6 +146,32 @@ std::string AboutSteps(const std::string& sentence, const std::vector<std::uint6
   return text;
 }
 
+// Shows what the clients sent and received, as the timeline does, instead of the model's
+// translation. That has no keys or errors, and makes a read of a cas that finds no key.
+void UseWordsOfTimeline(const report::Timeline& timeline, const std::vector<std::uint64_t>& steps,
+                        Explanation& explanation) {
+  std::map<std::uint64_t, std::string> events;  // by step
+  for (const report::Row& row : timeline.rows) {
+    if (row.kind == report::RowKind::kOperation) events.emplace(row.step, row.brief.event);
+  }
+  const auto event_at = [&](std::uint32_t line) {
+    return line < steps.size() ? events[steps[line]] : "";
+  };
+  for (ExplainedOperation& one : explanation.operations) {
+    const std::string text = event_at(one.call_line);
+    const std::string start = text + " returns ";
+    const std::string end = event_at(one.end_line);
+    if (text.empty() || (one.end.has_value() && !end.starts_with(start))) continue;
+    if (&one == &explanation.operations[explanation.misfit] && one.text == "read" &&
+        text.starts_with("cas ")) {
+      explanation.could.clear();  // they are values, which a cas does not return
+      absl::StrReplaceAll({{"it would have been", "the value would have been"}},
+                          &explanation.why.front());
+    }
+    Reword(one, text, one.end.has_value() ? end.substr(start.size()) : one.answer, explanation);
+  }
+}
+
 }  // namespace
 
 std::string HistoryPage(const CheckReport& report) {
@@ -146,6 +199,7 @@ std::string HistoryOfRun(const report::ReportedRun& reported) {
   CheckReport report = CheckRecorded("", reported.history, *recorded);
   if (!report.explanation.has_value()) return plain;
   for (std::string& why : report.explanation->why) why = AboutSteps(why, steps);
+  UseWordsOfTimeline(reported.run.timeline, steps, *report.explanation);
   return JsonLine(HistoryJson(report, false, [&](std::uint32_t, std::uint32_t line) {
     const std::uint64_t step = line < steps.size() ? steps[line] : 0;
     return Place{step == 0 ? -1 : reported.run.steps[step - 1].at.microseconds(), step};
