@@ -19,9 +19,10 @@ interface Side {
 
 export class CompareView {
   readonly element: HTMLElement;
+  onSelect: () => void = () => undefined;
+  row = 0;
   private readonly sides: Side[];
   private readonly alignment: Alignment;
-  private row = 0;
   private readonly place = h('span', {class: 'place'});
 
   constructor(runs: [Run, Run], history: History | null, lines: Lines) {
@@ -43,7 +44,7 @@ export class CompareView {
       ),
       h('div', {class: 'compare-grid'}, ...this.sides.map((side, index) => this.column(side, runs[index], index))),
     );
-    this.row = part > 0 ? this.rowOfPart() : 0;
+    this.row = this.rowOfPart();
   }
 
   start(): void {
@@ -102,7 +103,7 @@ export class CompareView {
     return `Identical for ${counted(part - 1, 'step')}. Then: left ${left}, right ${right}. Only left: ${count(only[0])}, only right: ${count(only[1])}, same name but different outcome: ${count(differs.size)}.`;
   }
 
-  private rowOfPart(): number {
+  rowOfPart(): number {
     return Math.max(this.alignment.part - 1, 0);
   }
 
@@ -118,10 +119,11 @@ export class CompareView {
     }
   }
 
-  private choose(row: number): void {
+  choose(row: number): void {
     const pair = this.alignment.rows[row];
     if (!pair) return;
     this.row = row;
+    this.onSelect();
     this.sides.forEach(({model, diagram, panel}, side) => {
       const step = pair[side];
       panel.show(step, -1, 'This run has no step of that name here.');

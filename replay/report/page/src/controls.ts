@@ -83,7 +83,21 @@ export function menu(title: string, items: {name: string; value: number}[], hidd
   update();
   const all = h('button', {class: 'small', click: () => set(true)}, 'All');
   const none = h('button', {class: 'small', click: () => set(false)}, 'None');
-  const fold = h('details', {class: 'menu'}, summary, h('div', {class: 'menu-items'}, h('p', {}, all, none), ...list));
+  return {element: dropDown('menu', summary, h('div', {class: 'menu-items'}, h('p', {}, all, none), ...list)), update};
+}
+
+// Opens `items` below `summary`, and within the window wherever the toolbar has wrapped.
+export function dropDown(classes: string, summary: HTMLElement, items: HTMLElement): HTMLElement {
+  const fold = h('details', {class: classes}, summary, items);
+  const place = (): void => {
+    if (!fold.open) return;
+    const {left, bottom} = fold.getBoundingClientRect();
+    const {clientWidth, clientHeight} = document.documentElement;
+    items.style.maxHeight = `${Math.max(clientHeight - bottom - 16, 160)}px`;
+    items.style.left = `${Math.min(clientWidth - 8 - items.offsetWidth - left, 0)}px`;
+  };
+  fold.addEventListener('toggle', place);
+  addEventListener('resize', place);
   document.addEventListener('click', (event) => {
     if (!fold.contains(event.target as Node)) fold.open = false;
   });
@@ -92,7 +106,7 @@ export function menu(title: string, items: {name: string; value: number}[], hidd
     fold.open = false;
     summary.focus();
   });
-  return {element: fold, update};
+  return fold;
 }
 
 // --- The light or dark theme. The reader's choice overrides the system's preference.

@@ -1,7 +1,7 @@
 // Shows the clients' history, and whether some order of the operations on a single copy of the data
 // explains all answers.
 
-import type {History, HistoryKey, Operation} from './data';
+import type {History, HistoryKey, Operation, Run} from './data';
 import {announce, h, plain, replace, s} from './dom';
 import {cross} from './part';
 import {Font, LINE, oneLine} from './text';
@@ -9,6 +9,7 @@ import {capital, count, counted, list} from './words';
 
 const LISTED = 300; // table rows added at a time
 const AHEAD = 700;
+const NO_KEY: HistoryKey = {name: '', total: 0, operations: [], order: [], states: [], before: '', misfit: -1, why: [], could: [], conflict: []};
 
 export class HistoryView {
   readonly element: HTMLElement;
@@ -24,7 +25,8 @@ export class HistoryView {
 
   constructor(
     private readonly history: History,
-    private readonly onStep: ((step: number) => void) | null,
+    private readonly run: Run | undefined, // if the history is that of a run
+    private readonly onStep: (step: number) => void,
   ) {
     this.scroller.append(this.canvas);
     this.scroller.addEventListener('scroll', () => requestAnimationFrame(() => this.draw(false)), {passive: true});
@@ -33,7 +35,7 @@ export class HistoryView {
       if (operation) this.choose(Number(operation.getAttribute('data-operation')));
     });
     new ResizeObserver(() => this.draw(false)).observe(this.scroller);
-    [this.key] = history.keys;
+    this.key = history.keys[0] ?? NO_KEY;
     this.axis = new HistoryAxis(this.key, 60);
     this.chosen = this.key.misfit;
     this.element = h('section', {class: 'history document'}, this.head(), this.body);
@@ -46,25 +48,28 @@ export class HistoryView {
 
   private head(): HTMLElement {
     const {history} = this;
-    const pick = h('select', {'aria-label': 'Key'}, ...history.keys.map((key, index) => h('option', {value: index}, `${key.name || 'all'} (${counted(key.total, 'operation')})`)));
+    const pick = h('select', {'aria-label': 'Key'}, ...history.keys.map((key, index) => h('option', {value: index}, key.name || 'all', key.total > 0 && ` (${counted(key.total, 'operation')})`)));
     pick.addEventListener('change', () => this.show(history.keys[Number(pick.value)]));
-    const verdicts: Record<string, string> = {
-      ok: '\u2713 Linearizable: there is an order that explains every response.',
-      violation: '\u2717 Not linearizable: no order explains every response.',
-      unknown: '? Not decided within the limits.',
-    };
+    const verdicts = new Map([
+      ['ok', ['outcome fine', '\u2713 Linearizable: there is an order that explains every response.']],
+      ['violation', ['outcome', '\u2717 Not linearizable: no order explains every response.']],
+      ['unknown', ['outcome open', '? Not decided within the limits.']],
+    ]);
+    const wasChecked = this.run?.invariants.some(({name, off, from}) => name.endsWith('linearizability') && !off && from > 0);
+    const [classes, verdict] = verdicts.get(history.verdict) ?? ['outcome open', wasChecked ? 'No violation of linearizability was found in this run.' : 'Not checked for linearizability.'];
     return h(
       'header',
       {},
       h('h2', {}, 'What the clients saw'),
-      h('p', {class: history.verdict === 'violation' ? 'outcome' : 'outcome fine'}, h('b', {}, verdicts[history.verdict] ?? 'Not checked.'), history.model && ` Model: ${history.model}.`, history.file && ` File: ${history.file}.`),
-      history.keys.length > 1 && h('p', {}, h('label', {}, 'Key ', pick)),
+      h('p', {class: classes}, h('b', {}, verdict), history.model && ` Model: ${history.model}.`, history.file && ` File: ${history.file}.`),
+      history.keys.length > 1 ? h('p', {}, h('label', {}, 'Key ', pick)) : this.key.name !== '' && h('p', {}, 'Key ', h('b', {}, this.key.name)),
     );
   }
 
   private show(key: HistoryKey): void {
     this.key = key;
     this.chosen = key.misfit;
+    if (key.operations.length === 0) return replace(this.body, key.before !== '' && h('p', {}, 'Final state: ', key.before));
     const slot = key.operations.length > 200 ? 34 : 62;
     this.axis = new HistoryAxis(key, slot);
     this.canvas.style.width = `${this.axis.width}px`;
@@ -134,9 +139,8 @@ export class HistoryView {
   }
 
   private where(line: number): HTMLElement | string {
-    if (this.history.lines || !this.onStep) return `line ${line}`;
-    const go = this.onStep;
-    return h('button', {class: 'link', click: () => go(line)}, `step ${line}`);
+    if (this.history.lines || !this.run) return `line ${line}`;
+    return h('button', {class: 'link', click: () => this.onStep(line)}, `step ${line}`);
   }
 
   private goToMatter(): void {

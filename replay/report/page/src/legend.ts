@@ -1,5 +1,6 @@
 // The legend of the diagram's symbols and keyboard shortcuts.
 
+import {dropDown} from './controls';
 import {h, s} from './dom';
 import {cross, marker} from './part';
 
@@ -40,9 +41,8 @@ export function legend(hasRoles: boolean, term: string): HTMLElement {
     ...(hasRoles ? roles : []),
     [sign(s('rect', {fill: 'url(#hatch)', x: 6, y: 2, width: 32, height: 18})), 'an ongoing fault'],
   ];
-  return h(
-    'details',
-    {class: 'legend menu'},
+  return dropDown(
+    'legend menu',
     h('summary', {}, 'Legend'),
     h(
       'div',

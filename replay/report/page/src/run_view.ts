@@ -19,7 +19,7 @@ import {time} from './words';
 export class RunView {
   readonly element: HTMLElement;
   readonly model: RunModel;
-  onSelect: (step: number) => void = () => undefined;
+  onSelect: () => void = () => undefined;
   private readonly diagram: Diagram;
   private readonly filter: Filter;
   private readonly tabs: Tabs;
@@ -86,6 +86,10 @@ export class RunView {
     this.diagram.reveal(this.selection.step);
   }
 
+  get step(): number {
+    return this.selection.step;
+  }
+
   key(event: KeyboardEvent): boolean {
     const {model, selection} = this;
     switch (event.key) {
@@ -148,10 +152,10 @@ export class RunView {
   }
 
   private select(step: number, message: number, open: boolean): void {
-    if (step < 1 || step > this.model.length) return;
+    if (step < 1 || step > this.model.length) return this.refuse(`no step ${step}: the last is ${this.model.length}`);
     if (!this.filter.step(step)) this.showAll();
     this.choose(step, message);
-    this.onSelect(step);
+    this.onSelect();
     if (open) this.tabs.show('step');
     this.diagram.reveal(step);
     announce(`Step ${step}, ${time(this.model.at(step))}, ${this.model.names[this.model.nodeOf(step)]}: ${this.model.run.steps.text[step - 1]}`);
@@ -176,10 +180,6 @@ export class RunView {
     if (types.length > 0) this.menus.push(menu('Messages', types, this.filter.types, changed));
     const guilty = model.guilty() > 0 && h('button', {class: 'small guilty', click: () => this.go(model.guilty())}, '\u2717 Violation');
     if (model.past) this.whyButton = h('button', {class: 'small', 'aria-pressed': 'false', click: () => void this.toggleWhy()}, 'Why: only its causes');
-    const find = h('input', {type: 'search', class: 'find', placeholder: 'step or text', 'aria-label': 'Find a step by number or text', size: 14});
-    find.addEventListener('keydown', (event) => {
-      if (event.key === 'Enter') void this.find(find.value.trim());
-    });
     return h(
       'div',
       {class: 'tools', role: 'toolbar', 'aria-label': 'Diagram'},
@@ -187,18 +187,43 @@ export class RunView {
       this.whyButton,
       h('span', {class: 'group', role: 'group', 'aria-label': 'Vertical axis'}, this.rowsButton, this.timeButton, ...this.zoomButtons),
       ...this.menus.map(({element}) => element),
-      find,
+      this.searchBox(),
       legend(!this.model.ofBinaries, this.model.run.names.term),
     );
   }
 
+  // The box keeps the focus after a search, so that Enter finds the next match. An arrow key hands
+  // it to the diagram, except that left and right move the caret while the text is being edited.
+  private searchBox(): HTMLElement {
+    const box = h('input', {type: 'search', class: 'find', placeholder: 'step or text', 'aria-label': 'Find a step by number or text', size: 14});
+    let isEditing = true;
+    for (const name of ['focus', 'input', 'pointerdown']) box.addEventListener(name, () => (isEditing = true));
+    box.addEventListener('keydown', (event) => {
+      if (event.isComposing || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
+      if (event.key === 'Enter') {
+        isEditing = false;
+        void this.find(box.value.trim());
+      } else if ((isEditing ? /^Arrow(Up|Down)/ : /^Arrow/).test(event.key)) {
+        event.preventDefault();
+        this.diagram.element.focus({preventScroll: true});
+        this.key(event);
+      }
+    });
+    return box;
+  }
+
   private async find(text: string): Promise<void> {
     if (text === '') return;
-    const number = /^\d+$/.test(text) && Number(text) <= this.model.length ? Number(text) : 0;
-    const step = number || (await this.search.next(text, this.selection.step));
-    if (step > 0) return void this.go(step);
-    announce('No step has this text.');
-    this.place.textContent = 'not found';
+    const number = /^(?:step *)?(\d+(?:,\d{3})*)$/i.exec(text);
+    if (number) return this.select(Number(number[1].replace(/,/g, '')), -1, true);
+    const step = await this.search.next(text, this.selection.step);
+    if (step > 0) this.go(step);
+    else this.refuse('not found');
+  }
+
+  private refuse(why: string): void {
+    announce(why);
+    this.place.textContent = why;
   }
 
   private toggleWhy(): boolean {
