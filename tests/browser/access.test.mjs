@@ -69,5 +69,15 @@ test('fits a narrow window', async () => {
   const {page: data, blocks} = finding();
   const page = await browser.open(html(data, blocks), {viewport: {width: 400, height: 800}});
   assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 400);
+  for (const width of [400, 900, 1024]) {
+    await page.setViewportSize({width, height: 600});
+    for (const name of ['Messages', 'Legend']) {
+      await page.locator('.menu summary', {hasText: name}).click();
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+      const box = await page.locator('.menu[open] .menu-items').boundingBox();
+      assert.ok(box.x >= 0 && box.x + box.width <= width && box.y + box.height <= 600, `${name} at ${width}: ${JSON.stringify(box)}`);
+      await page.keyboard.press('Escape');
+    }
+  }
   await page.close();
 });

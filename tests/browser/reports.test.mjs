@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import {execFileSync, spawnSync} from 'node:child_process';
 import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
+import {gunzipSync} from 'node:zlib';
 import {after, before, test} from 'node:test';
 import {faultsIn, faultsOfDiagram} from './labels.mjs';
 import {Browser} from './page.mjs';
@@ -65,7 +66,7 @@ test('labels of real runs stay apart', async () => {
   }
 });
 
-async function openPicture(file) {
+async function openFile(file) {
   const page = await browser.chromium.newPage();
   await page.goto(`file://${file}`);
   return page;
@@ -75,7 +76,7 @@ test('the text of pictures stays apart, and the violation is whole', async () =>
   const file = join(folder, 'picture.svg');
   for (const words of [...findings.map(([, name]) => [scenario(name), '--why']), storm]) {
     execFileSync(command, ['report', ...words, '--format', 'svg', '-o', file], {stdio: 'pipe'});
-    const page = await openPicture(file);
+    const page = await openFile(file);
     assert.deepEqual((await faultsIn(page, 'svg')).slice(0, 5), [], words[0]);
     if (words !== storm) assert.equal((await page.locator('.badtext').allTextContents()).join(' '), await page.title());
     await page.close();
@@ -87,9 +88,28 @@ test('the text of a small picture stays apart', async () => {
   const words = ['vsr', '--defect', 'commit-without-quorum', '--replicas', '7', '--seed', '1', '--jobs', '1', '--shrink-runs', '50'];
   execFileSync(command, ['hunt', ...words, '--expect-finding', '--out', out], {stdio: 'pipe'});
   const [group] = readdirSync(join(out, 'groups'));
-  const page = await openPicture(join(out, 'groups', group, 'story.svg'));
+  const page = await openFile(join(out, 'groups', group, 'story.svg'));
   assert.ok((await page.locator('text').count()) > 3);
   assert.deepEqual(await faultsIn(page, 'svg'), []);
+  await page.close();
+});
+
+test('the page of a hunt agrees with the terminal, and leads to its finding from another directory', async () => {
+  const out = join(folder, 'a hunt #1');
+  const words = ['vsr', '--defect', 'restarts-empty', '--strategy', 'quorums', '--no-faults', 'delay', '--seed', '1', '--jobs', '1', '--shrink-runs', '20'];
+  execFileSync(command, ['hunt', ...words, '--expect-finding', '--out', out], {stdio: 'pipe'});
+  const file = join(mkdtempSync(join(folder, 'pages')), 'hunt.html');
+  execFileSync(command, ['report', out, '-o', file], {stdio: 'pipe'});
+  const page = await openFile(file);
+  const text = await page.locator('.hunt').innerText();
+  const state = JSON.parse(readFileSync(join(out, 'progress.jsonl'), 'utf8').trim().split('\n').pop());
+  const rate = Number(text.match(/runs per second\s+([\d.,]+)/)[1].replace(',', ''));
+  assert.ok(Math.abs((rate * (state.seconds - state.shrink_seconds)) / state.runs - 1) < 0.06, `${rate} runs per second`);
+  const faults = await page.locator('.coverage', {hasText: 'Fault types'}).innerText();
+  assert.match(faults, /part of another fault:.* restart \(targeted-crash\)/);
+  assert.doesNotMatch(faults, /Never reached:.*(restart|delay)/);
+  await page.getByRole('link', {name: 'Open the report'}).click();
+  assert.match(await page.locator('.page-head .outcome').innerText(), /violated in step/);
   await page.close();
 });
 
@@ -136,10 +156,50 @@ test('the diagram of a stuck run opens without the repetitions of its loop', asy
 test('with the defect and without', async () => {
   const page = await browser.open(reportOf(scenario('vsr/transfer-truncates-log-to-the-end'), '--without-defect'));
   const text = await page.locator('body').innerText();
-  assert.match(text, /with the defect/);
-  assert.match(text, /without the defect/);
+  assert.match(text, /with the defect: ✗/);
+  assert.match(text, /without the defect: ✓/);
   assert.match(text, /Identical for 27 steps/);
   assert.deepEqual(page.complaints, []);
+  await page.close();
+});
+
+test('a seed and a trace are shown without their defect, with a command that replays that run', () => {
+  const seed = ['6315769506026197127', '--defect', 'transfer-truncates-log'];
+  const trace = join(folder, 'run.trace.jsonl');
+  spawnSync(command, ['replay', ...seed, '--trace', trace]);
+  const env = {...process.env, PATH: `${dirname(command)}:${process.env.PATH}`};
+  for (const words of [seed, [trace]]) {
+    const [, packed] = reportOf(...words, '--without-defect').match(/id="data">([^<]*)/);
+    const [first, second] = JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString().split('\n')[0]).runs;
+    assert.ok(first.violation);
+    assert.equal(second.violation, null);
+    assert.deepEqual(second.steps.text.slice(0, 20), first.steps.text.slice(0, 20));
+    const input = second.commands.map(({line}) => line).join('\n');
+    assert.match(execFileSync('sh', {input, env, encoding: 'utf8'}), new RegExp(`No violation in ${second.steps.at.length} steps`));
+  }
+  assert.throws(() => reportOf('1', '--events', '50', '--without-defect'), /has no planted defect/);
+});
+
+test('a history has the operations and errors that the clients saw', async () => {
+  const [node, file] = [join(folder, 'node.py'), join(folder, 'forgets.json')];
+  const lines = [
+    'import stampede',
+    'class Forgets(stampede.Node):',
+    '    def on_request(self, request):',
+    '        if request["type"] == "write": self.env.reply(request)',
+    '        else: self.env.reply_error(request, "key-does-not-exist" if request["from"] == 1 else "precondition-failed")',
+    'stampede.serve(Forgets, name="forgets", workload="kv")',
+  ];
+  writeFileSync(node, lines.join('\n'));
+  const operations = [{type: 'cas', from: 5, to: 6}, {type: 'write', value: 1}, {type: 'cas', from: 1, to: 2}];
+  const steps = operations.flatMap((one) => [{invoke: {...one, key: 'k7'}}, {run: '10ms'}]);
+  writeFileSync(file, JSON.stringify({version: 3, protocol: 'forgets', cluster: {replicas: 1, clients: 1}, steps, expect: {violation: 'linearizability'}}));
+  const page = await browser.open(reportOf(file, '--node', `python3 ${node}`));
+  await page.getByRole('button', {name: 'Client history'}).click();
+  const text = await page.locator('.history').textContent();
+  assert.match(text, /fits no order: c0 cas k7 1 2 → key-does-not-exist/);
+  assert.match(text, /cas k7 5 6 → precondition-failed/);
+  assert.doesNotMatch(text, /differed|read -> nil/);
   await page.close();
 });
 
@@ -147,12 +207,13 @@ test('a history made by hand', async () => {
   const history = join(folder, 'history.jsonl');
   writeFileSync(
     history,
-    ['{"stampede_history": 1, "model": "register"}', '{"process": 0, "type": "invoke", "f": "write", "value": 1}', '{"process": 0, "type": "ok", "f": "write"}', '{"process": 1, "type": "invoke", "f": "read"}', '{"process": 1, "type": "ok", "f": "read", "value": 2}', ''].join('\n'),
+    ['{"stampede_history": 1, "model": "cas-register"}', '{"process": 0, "type": "invoke", "f": "write", "value": 1}', '{"process": 0, "type": "ok", "f": "write"}', '{"process": 1, "type": "invoke", "f": "read"}', '{"process": 0, "type": "invoke", "f": "cas", "value": [3, 4]}', '{"process": 0, "type": "fail", "f": "cas"}', '{"process": 1, "type": "ok", "f": "read", "value": 2}', ''].join('\n'),
   );
   const file = join(folder, 'history.html');
   assert.throws(() => execFileSync(command, ['check', history, '--report', file], {stdio: 'pipe'}), {status: 1});
   const page = await browser.open(readFileSync(file, 'utf8'));
   assert.match(await page.locator('body').innerText(), /This operation fits no order: 1 read → 2/);
+  assert.match(await page.locator('.history').textContent(), /cas 3 4 → failed/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });

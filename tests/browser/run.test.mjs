@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {after, before, test} from 'node:test';
 import {Browser, html} from './page.mjs';
-import {finding} from './runs.mjs';
+import {finding, RunWriter} from './runs.mjs';
 
 let browser;
 const {page: data, blocks, steps} = finding();
@@ -122,7 +122,7 @@ test('time to scale, and rows again', async () => {
   await page.close();
 });
 
-test('finds a step by its number or name', async () => {
+test('finds a step by its number or name, and arrow keys work after that or any click', async () => {
   const page = await browser.open(text);
   await page.getByRole('searchbox').fill('doviewchange');
   await page.keyboard.press('Enter');
@@ -130,6 +130,45 @@ test('finds a step by its number or name', async () => {
   await page.getByRole('searchbox').fill('3');
   await page.keyboard.press('Enter');
   assert.match(await place(page), /^step 3 /);
+  await page.getByRole('searchbox').fill('500'); // a part of several times
+  await page.keyboard.press('Enter');
+  assert.equal(await place(page), `no step 500: the last is ${steps.guilty}`);
+  assert.match(page.url(), /#step=3$/);
+  const moves = async (key, step) => {
+    await page.keyboard.press(key);
+    assert.match(await place(page), new RegExp(`^step ${step} `));
+  };
+  await page.getByRole('searchbox').fill('1');
+  await page.keyboard.press('ArrowLeft');
+  assert.match(page.url(), /#step=3$/, 'the text is still being edited');
+  await moves('Enter', 1);
+  await moves('ArrowRight', 7);
+  await page.getByRole('tab', {name: 'Timeline'}).click();
+  await moves('ArrowDown', 8);
+  await page.getByRole('tab', {name: 'Timeline'}).click();
+  await page.getByRole('button', {name: `step ${steps.committed}`, exact: true}).click();
+  await moves('ArrowDown', steps.committed + 1);
+  await page.locator('.legend summary').click();
+  await moves('ArrowUp', steps.committed);
+  await page.close();
+});
+
+test('only the loss of an entry that was committed is labelled', async () => {
+  // r1 commits entries 1 and 2 in term 2. r2 has them from that term, but r0 has others from term 1.
+  const writer = new RunWriter(3, 0);
+  const change = (node, change) => writer.step(0, node, 2, `view#${writer.details.length} r${node}`, {change});
+  for (const node of [0, 1, 2]) writer.step(0, node, 0, `boot#1 r${node}`);
+  change(0, {term: 1, last: 4});
+  change(2, {term: 2, last: 3});
+  change(1, {term: 2, last: 3, committed: 2});
+  change(0, {term: 3, last: 1});
+  const {step} = change(2, {term: 3, last: 0});
+  const violation = {...data.runs[0].violation, step, steps: [step], past: [step]};
+  const page = await browser.open(html({...writer.page('Logs are truncated'), runs: [{...writer.run, violation}, writer.run]}, writer.blocks()));
+  const [failing, passing] = await page.locator('.compare-side').all();
+  await passing.locator('.label .commit').waitFor();
+  assert.deepEqual(await failing.locator('.label .loss').allTextContents(), ['✂ loses committed entries 1–2']);
+  assert.equal(await passing.locator('.label .loss').count(), 0);
   await page.close();
 });
 

@@ -13,7 +13,9 @@ test('the operation that fits nowhere is marked, and leads to its step', async (
   const {page: data, blocks, steps} = finding();
   const page = await browser.open(html(data, blocks));
   await page.getByRole('button', {name: 'Client history'}).click();
+  assert.match(page.url(), /#view=history$/);
   const words = await page.locator('.history').innerText();
+  assert.match(words, /Key x/);
   assert.match(words, /Not linearizable/);
   assert.match(words, /This operation fits no order: c1 get x → “”/);
   assert.match(words, /It could have returned a\./);
@@ -23,6 +25,18 @@ test('the operation that fits nowhere is marked, and leads to its step', async (
   assert.match(await page.locator('.place').innerText(), new RegExp(`^step ${steps.guilty} `));
   assert.deepEqual(page.complaints, []);
   await page.close();
+});
+
+test('a history without a verdict says so, and is not green', async () => {
+  for (const [verdict, says] of [['', /Not checked/], ['unknown', /Not decided/]]) {
+    const data = recorded(8);
+    Object.assign(data.history, {verdict, keys: verdict === 'unknown' ? [] : data.history.keys.slice(1)});
+    const page = await browser.open(html(data));
+    assert.equal(await page.locator('.outcome.fine').count(), 0, verdict);
+    assert.match(await page.locator('body').innerText(), says);
+    assert.deepEqual(page.complaints, []);
+    await page.close();
+  }
 });
 
 test('of a large recorded history the stretch that matters is in view', async () => {
@@ -66,12 +80,19 @@ test('two runs stand side by side from where they part', async () => {
   assert.equal(tops[0], tops[1]);
   await page.getByRole('button', {name: 'after', exact: true}).click();
   assert.ok(await page.locator('.run').isVisible());
+  assert.match(page.url(), /#run=2&step=300$/);
+  await page.goBack();
+  assert.match(page.url(), /#view=compare&row=212$/);
+  await page.reload();
+  assert.match(await page.locator('.compare-panel').first().innerText(), /step 211 of 300/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
 
 test('a hunt shows groups, coverage and how it went', async () => {
-  const page = await browser.open(html(hunt()));
+  const data = hunt();
+  data.hunt.seconds = 472_000;
+  const page = await browser.open(html(data));
   const words = await page.locator('.hunt').innerText();
   assert.match(words, /Five findings in three groups in 118,000 runs/);
   assert.match(words, /Never reached: state transfer cancelled/);
@@ -82,7 +103,9 @@ test('a hunt shows groups, coverage and how it went', async () => {
   assert.equal(await page.locator('.struck tbody tr').first().innerText(), 'crash\t31,000\t412\t9,000');
   assert.doesNotMatch(words, /reached nothing new/);
   assert.equal(await page.locator('.chart svg').count(), 5);
-  assert.equal(await page.locator('.finding a').count(), 1, 'only an address beside the page is a link');
+  assert.match(words, /runs per second\s+0\.25\s/);
+  assert.deepEqual(await page.locator('.chart', {hasText: 'Findings'}).locator('text').allTextContents(), ['0', '2', '4', '6', '0 s', '29.5 min', 'time']);
+  assert.equal(await page.locator('.finding a').count(), 1, 'only the relative path of a page is a link');
   assert.equal(await page.locator('.picture svg').count(), 1, 'pictures with more than shapes are refused');
   assert.equal(await page.locator('.picture foreignObject').count(), 0);
   assert.deepEqual(page.complaints, []);
