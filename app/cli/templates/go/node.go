@@ -30,7 +30,7 @@ func (n *node) OnStart(env *stampede.Env) {
 		entry.Decode(&request)
 		n.execute(request)
 	}
-	env.ReportData(n.data)
+	n.report()
 	if env.ID != primary {
 		env.SetTimer("fetch", 50*time.Millisecond)
 	}
@@ -50,6 +50,7 @@ func (n *node) OnRequest(request stampede.Request) {
 	}
 	old, exists := n.data[request.Key]
 	n.execute(request)
+	n.report()
 	switch {
 	case request.Type != "write" && !exists:
 		n.env.ReplyError(request, stampede.KeyDoesNotExist)
@@ -77,6 +78,7 @@ func (n *node) OnMessage(message stampede.Message) {
 			n.env.Disk.Append(request) // no sync: it can be fetched again
 			n.execute(request)
 		}
+		n.report()
 		n.env.Mark("a backup catches up")
 	}
 }
@@ -89,6 +91,9 @@ func (n *node) execute(request stampede.Request) {
 	} else if request.Type == "cas" && exists && old == request.From {
 		n.data[request.Key] = request.To
 	}
+}
+
+func (n *node) report() {
 	n.env.ReportLog(uint64(len(n.log)), uint64(len(n.log)))
 	n.env.ReportData(n.data)
 }

@@ -12,7 +12,7 @@ class ProtocolName(stampede.Node):
         self.data: dict[str, int] = {}
         for request in self.env.disk.entries():
             self.execute(request)
-        self.env.report(data=self.data)
+        self.report()
         if self.env.id != PRIMARY:
             self.env.set_timer("fetch", 0.05)
 
@@ -28,6 +28,7 @@ class ProtocolName(stampede.Node):
             self.env.disk.sync()
         old = self.data.get(request["key"])
         self.execute(request)
+        self.report()
         if request["type"] == "read":
             self.env.reply(request, old)
         elif request["type"] == "cas" and old != request["from"]:
@@ -49,6 +50,7 @@ class ProtocolName(stampede.Node):
             for request in message.body["entries"]:
                 self.env.disk.append(request)  # no sync: it can be fetched again
                 self.execute(request)
+            self.report()
             self.env.mark("a backup catches up")
 
     def execute(self, request: Request) -> None:
@@ -58,6 +60,8 @@ class ProtocolName(stampede.Node):
             self.data[request["key"]] = request["value"]
         elif request["type"] == "cas" and self.data.get(request["key"]) == request["from"]:
             self.data[request["key"]] = request["to"]
+
+    def report(self) -> None:
         self.env.report(last=len(self.log), committed=len(self.log), data=self.data)
 
 
