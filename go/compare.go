@@ -21,6 +21,7 @@ import (
 type compared struct {
 	text  []byte
 	shape *shape
+	flat  any // the value itself, if == compares all of it
 }
 
 // comparisons has the values of one run.
@@ -36,7 +37,17 @@ type place struct {
 
 // compare prepares value for a check that holds it against others, of which some may be nil.
 func compare(value any, others []*compared) (result *compared, isNew bool) {
-	result = &compared{encode(value), shapes{}.of(reflect.ValueOf(value))}
+	var flat any
+	// Each node executes each command, and again after each restart. That needs no second encoding.
+	if value != nil && isFlat(reflect.TypeOf(value)) {
+		flat = value
+		for _, other := range others {
+			if other != nil && other.flat == flat {
+				return other, false
+			}
+		}
+	}
+	result = &compared{encode(value), shapes{}.of(reflect.ValueOf(value)), flat}
 	for _, other := range others {
 		if other != nil {
 			var c comparer
@@ -53,6 +64,23 @@ func compare(value any, others []*compared) (result *compared, isNew bool) {
 		}
 	}
 	return result, true
+}
+
+var flatTypes = map[reflect.Type]bool{}
+
+// isFlat says whether the type is made only of bools, numbers and strings, so that a copy is deep.
+func isFlat(of reflect.Type) bool {
+	flat, known := flatTypes[of]
+	if !known {
+		kind := of.Kind()
+		flat = kind <= reflect.Complex128 || kind == reflect.String || kind == reflect.Struct ||
+			kind == reflect.Array && isFlat(of.Elem())
+		for i := 0; kind == reflect.Struct && i < of.NumField(); i++ {
+			flat = flat && isFlat(of.Field(i).Type)
+		}
+		flatTypes[of] = flat
+	}
+	return flat
 }
 
 // sameJSON ignores escapes and the order of keys.

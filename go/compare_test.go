@@ -163,3 +163,27 @@ func TestAValueEqualsWhatAMessageMakesOfIt(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+var encodings int
+
+type counted struct{ N int }
+
+func (c counted) MarshalJSON() ([]byte, error) {
+	encodings++
+	return json.Marshal(c.N)
+}
+
+func TestACommandThatAllNodesExecuteIsEncodedOnce(t *testing.T) {
+	encodings = 0
+	if got := outcome(t, execute, counted{1}, counted{1}); got != "same" || encodings != 1 {
+		t.Error(got, encodings)
+	}
+}
+
+func TestAValueIsComparedAsItWasWhenGiven(t *testing.T) {
+	count := 0
+	changes := func(env *Env, value any) { count++; execute(env, value) }
+	if got := outcome(t, changes, [1]struct{ N *int }{{&count}}, [1]struct{ N *int }{{&count}}); got != "different" {
+		t.Error(got)
+	}
+}
