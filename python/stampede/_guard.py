@@ -17,7 +17,6 @@ import socket
 import stat
 import struct
 import sys
-import tempfile
 from collections.abc import Callable
 from typing import Any
 
@@ -212,6 +211,8 @@ class Guard:
             self._replace_socket(number)
 
     def _replace_file(self, number: int) -> None:
+        import tempfile  # most programs are spared this import
+
         with tempfile.TemporaryFile() as nameless:
             copy = os.dup(nameless.fileno())
         self._files.append((copy, os.readlink(f"/proc/self/fd/{number}")))

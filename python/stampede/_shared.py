@@ -6,6 +6,7 @@ import contextvars
 import enum
 import functools
 import itertools
+import operator
 import os
 import random
 import sys
@@ -23,6 +24,8 @@ _CONTAINERS = (dict, list, set, collections.deque, bytearray)
 _PLAIN_MODULES = ("types", "argparse", "collections", "queue")
 _ENTRIES_FOR_A_STEP = 2000
 _FOREIGN = ("<frozen ", PACKAGE + os.sep, os.path.dirname(os.__file__) + os.sep)
+_in_cell = operator.attrgetter("cell_contents")
+_in_copy_of_cell = operator.itemgetter("cell_contents")
 
 Named = Iterator[tuple[str, Any]]
 
@@ -122,16 +125,29 @@ class _Group:
         self.entries = 0
         self._live: list[Any] = []
         self._copies: list[Any] = []
+        # Each dataclass has several cells, and their _Views would be compared in Python.
+        self._cells: list[types.CellType] = []
+        self._copies_of_cells: list[Any] = []
 
     def add(self, place: _Place) -> None:
         self.places.append(place)
         self.entries += 1 + len(place.copy)
-        self._live.append(place.live)
-        self._copies.append(place.copy)
+        if type(place.owner) is types.CellType and place.copy:
+            self._cells.append(place.owner)
+            self._copies_of_cells.append(place.copy)
+        else:
+            self._live.append(place.live)
+            self._copies.append(place.copy)
 
     def changed(self) -> list[_Place]:
-        if _are_equal(self._live, self._copies):
-            return []
+        try:
+            if self._live == self._copies and (
+                not self._cells
+                or [*map(_in_cell, self._cells)] == [*map(_in_copy_of_cell, self._copies_of_cells)]
+            ):
+                return []
+        except Exception:  # as in _are_equal, or a cell has been emptied
+            pass
         return [place for place in self.places if not _are_equal(place.live, place.copy)]
 
 

@@ -1,11 +1,8 @@
 """Hunts and scenarios as tests, for pytest or unittest."""
 
 import os
-import pathlib
 import re
 import shlex
-import shutil
-import subprocess
 import sys
 import warnings
 from collections.abc import Collection
@@ -19,6 +16,9 @@ _WARNING = "      warning: "
 
 def _command() -> str | None:
     """The command that was installed with this package need not be on the PATH, as in a venv."""
+    import pathlib  # nodes are spared these imports, and that of subprocess
+    import shutil
+
     if "STAMPEDE" in os.environ:
         return shutil.which(os.environ["STAMPEDE"])
     for prefix in pathlib.Path(__file__).parents[:5]:
@@ -29,6 +29,8 @@ def _command() -> str | None:
 
 
 def _stampede(node: Path, arguments: list[str], expected: int) -> str:
+    import subprocess
+
     __tracebackhide__ = True
     program = _command()
     if program is None:

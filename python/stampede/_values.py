@@ -27,6 +27,13 @@ def _encoder(default: Callable[[Any], Any] | None = None) -> Callable[[Any], str
 
 
 encode = _encoder()
+_decode_prefix = json.JSONDecoder().raw_decode
+
+
+def decode(text: str) -> Any:
+    """For JSON that we or Stampede have written. json.loads would also search it for spaces."""
+    return _decode_prefix(text)[0]
+
 
 _canonical = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 _has_surrogate = re.compile("[\ud800-\udfff]").search
@@ -124,6 +131,8 @@ def _tree(value: Any, depth: int, as_text: bool) -> Any:
         return {"<bytes>": repr(bytes(value))[2:-1]}
     if depth == _DEEPEST:
         raise _Inexact(f"it contains itself, or has more than {_DEEPEST} levels")
+    if type(value) is dict and _is_record(value):
+        return value
     if kind is set or kind is frozenset:
         return {"<set>": sorted((_tree(one, depth + 1, True) for one in value), key=_canonical)}
     parts = []
@@ -136,6 +145,16 @@ def _tree(value: Any, depth: int, as_text: bool) -> Any:
     if kind is collections.deque:
         return {"<deque>": parts}
     return _object(value, parts, depth) if kind is dict else parts
+
+
+def _is_record(value: dict[Any, Any]) -> bool:
+    """Whether it has only names, integers and plain strings, so that it is its own tree."""
+    for key, part in value.items():
+        if type(key) is not str or not key.isascii() or "<" in key:
+            return False
+        if type(part) is not int and (type(part) is not str or not part.isascii()):
+            return False
+    return True
 
 
 def _object(keys: dict[Any, Any], parts: list[Any], depth: int) -> dict[str, Any]:

@@ -43,7 +43,7 @@ def square(n):
     return n * n
 
 Flag = enum.Flag("Flag", "A B")
-total, running, empty = 0, None, []
+total, running, empty, mailbox = 0, None, [], []
 slotted, settings, bump = Slotted(), Settings(), counter()
 space, inbox, ids = types.SimpleNamespace(), queue.Queue(), itertools.count()
 seeded, rows, table = random.Random(1), ([0], [0]), list(range(5000))
@@ -59,6 +59,8 @@ SHARED = {
     "total": "global total; total += 1",
     "fresh": "global fresh; fresh = 1",
     "empty": "global empty\nif self.ticks == 1: empty = []\nelse: empty.append(1)",
+    # A comparison at the end of the run would miss this.
+    "mailbox": "if self.ticks == 1: mailbox.append(1)\nif self.ticks == 2: mailbox.pop()",
     "helper.STORE": "helper.STORE['k'] = 1",
     "late.STORE": "import late; late.STORE[self.env.id] = self.ticks",
     "remember.seen": "remember(1)",
