@@ -23,6 +23,9 @@ type step struct {
 	checks   uint64 // how often they were
 	state    uint64 // of SplitMix64: seeding Go's own generator takes as long as a step
 	rand     *rand.Rand
+
+	hasSynced     bool
+	hasReadMoment bool // an invariant has called Env.Now or Env.Syncing
 }
 
 var current = step{now: 1e9, effects: []byte("[")}
@@ -39,7 +42,7 @@ func (s *step) refuse(what, advice string) {
 }
 
 func (s *step) beginChecking() {
-	s.checking = true
+	s.checking, s.hasReadMoment = true, false
 	s.checks++
 }
 
@@ -70,6 +73,16 @@ func (s *step) closeList() []byte {
 	}
 	s.effects = append(s.effects, ']')
 	return s.effects
+}
+
+// collect returns the list of the effects that write makes, and leaves them out of the step.
+func (s *step) collect(write func()) []byte {
+	before := s.effects
+	s.effects = []byte("[")
+	write()
+	list := s.closeList()
+	s.effects = before
+	return list
 }
 
 func (e effect) raw(key string, text []byte) effect {
@@ -163,6 +176,7 @@ func (e *Env) Syncing() bool {
 }
 
 func (e *Env) mustBeChecked(method string) {
+	current.hasReadMoment = true
 	if e.check != current.checks {
 		current.refuse(fmt.Sprintf("an invariant calls Env.%s of node %d, which Stampede has not told", method, e.ID),
 			"The Env is that of a node that has crashed.")
@@ -547,14 +561,11 @@ func (d *Disk) Batch(write func()) {
 		*outer = append(*outer, writes...)
 		return
 	}
-	before := d.env.begin("batch").effects
-	current.effects = []byte("[")
-	for _, do := range writes {
-		do()
-	}
-	list := current.closeList()
-	current.effects = before
-	effect{&current}.raw("writes", list)
+	d.env.begin("batch").raw("writes", current.collect(func() {
+		for _, do := range writes {
+			do()
+		}
+	}))
 }
 
 // held returns how many of the first count entries are in d.log.
@@ -586,5 +597,6 @@ func (d *Disk) sync() effect {
 	if d.batch != nil {
 		current.refuse("a sync would not cover its batch", "Call it after Batch.")
 	}
+	current.hasSynced = true
 	return d.env.begin("sync")
 }

@@ -52,6 +52,15 @@ func (r *inputReader) readKey(key, value []byte, given *input) bool {
 		return readNumber(value, &given.Now)
 	case `"random"`:
 		return readNumber(value, &given.Random)
+	case `"recheck"`:
+		given.Recheck = true
+		return string(value) == "true"
+	case `"waiting"`:
+		return readNumbers(value, &given.Waiting)
+	case `"clocks"`:
+		return readNumbers(value, &given.Clocks)
+	case `"request"`:
+		return json.Unmarshal(value, &given.Request) == nil
 	case `"body"`:
 		return given.Body.UnmarshalJSON(bytes.TrimSpace(value)) == nil
 	case `"key"`:
@@ -85,6 +94,22 @@ func readNumber[T int | int64 | uint64](digits []byte, number *T) bool {
 		*number = *number*10 + T(digit-'0')
 	}
 	return len(digits) <= 18 // more might overflow
+}
+
+func readNumbers[T int | int64](list []byte, numbers *[]T) bool {
+	if list[0] != '[' {
+		return false
+	}
+	*numbers = make([]T, 0, len(list)/10) // a clock has ten digits
+	for rest := list[1 : len(list)-1]; len(rest) > 0; {
+		var digits []byte
+		var number T
+		if digits, rest, _ = bytes.Cut(rest, []byte(",")); !readNumber(digits, &number) {
+			return false
+		}
+		*numbers = append(*numbers, number)
+	}
+	return true
 }
 
 // sizeOfValue returns how many bytes the first value of an object's remaining text has, or 0.

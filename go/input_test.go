@@ -25,10 +25,11 @@ func randomValue(random *rand.Rand, depth int) any {
 
 func TestStepsAreReadAsByEncodingJSON(t *testing.T) {
 	random, reader, fast := rand.New(rand.NewSource(1)), inputReader{map[string]string{}}, 0
-	endings := []string{"", `,"bytes":"AAEC"`, `,"bytes":""`, `,"verbose":true`, `, "from": 2`, `,"now":-5`}
+	endings := []string{"", `,"bytes":"AAEC"`, `,"bytes":""`, `,"recheck":true,"waiting":[],"clocks":[7,1000000000]`,
+		`,"request":{"id":3,"keys":["a"]}`, `,"verbose":true`, `, "from": 2`, `,"now":-5`, `,"clocks":[1, 2]`, `,"waiting":null`}
 	for i := 0; i < 3000; i++ {
 		line := []byte(fmt.Sprintf(`{"input":"message","run":%d,"type":"T%d","body":%s,"key":%s,"random":%d%s}`,
-			i, i%7, encode(randomValue(random, 4)), encode(randomValue(random, 2)), random.Int63()>>10, endings[i%6]))
+			i, i%7, encode(randomValue(random, 4)), encode(randomValue(random, 2)), random.Int63()>>10, endings[i%10]))
 		var got, want input
 		if reader.readStep(line, &got) {
 			fast++
@@ -38,6 +39,6 @@ func TestStepsAreReadAsByEncodingJSON(t *testing.T) {
 		}
 	}
 	if fast != 1500 {
-		t.Errorf("%d lines took the fast path, not those with the first three endings", fast)
+		t.Errorf("%d lines took the fast path, not those with the first five endings", fast)
 	}
 }

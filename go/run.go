@@ -109,15 +109,20 @@ func (r *record) runFor(name string, given *input) *Run {
 
 // check answers the inputs check and eventually.
 func (s *server[N]) check(given *input) {
-	var ids []int
-	given.Nodes.Decode(&ids)
 	r := s.runs[given.Run]
+	if given != r.check {
+		given.Nodes.Decode(&given.up)
+		if given.Input == "check" {
+			again := *given
+			again.Events, r.check = nil, &again
+		}
+	}
 	nodes := make([]N, len(r.nodes))
-	for _, id := range ids {
+	for _, id := range given.up {
 		nodes[id] = r.nodes[id]
 	}
 	for i, clock := range given.Clocks {
-		env := r.envs[ids[i]]
+		env := r.envs[given.up[i]]
 		env.check, env.clock, env.syncing = current.checks, clock, false
 	}
 	for _, id := range given.Waiting {
@@ -137,6 +142,22 @@ func (s *server[N]) check(given *input) {
 		if given.asks(one.Name) {
 			violate(one.Name, one.Check(nodes, r.record.runFor(one.Name, given)))
 		}
+	}
+}
+
+// recheck answers the check that would follow this step, which saves a round trip.
+func (s *server[N]) recheck(step *input) {
+	check := s.runs[step.Run].check
+	if check.Clocks, check.Waiting = step.Clocks, step.Waiting; current.hasSynced {
+		check.Waiting = append(check.Waiting, step.Node)
+	}
+	verdicts := current.collect(func() { s.take(check) })
+	checked := current.begin("checked")
+	if string(verdicts) != "[]" {
+		checked.raw("verdicts", verdicts)
+	}
+	if current.hasReadMoment {
+		checked.raw("momentary", []byte("true"))
 	}
 }
 

@@ -24,6 +24,7 @@ type input struct {
 	SetBack int64   `json:"clock_set_back"`
 	Random  uint64  `json:"random"`
 	Verbose bool    `json:"verbose"`
+	Recheck bool    `json:"recheck"`
 	From    int     `json:"from"`
 	Type    string  `json:"type"`
 	Body    JSON    `json:"body"`
@@ -35,6 +36,7 @@ type input struct {
 	Nodes   JSON    `json:"nodes"`
 	Waiting []int   `json:"waiting"`
 	Clocks  []int64 `json:"clocks"`
+	up      []int   // Nodes, in a check
 
 	Names  []string `json:"names"`
 	Down   []int    `json:"down"`
@@ -69,6 +71,7 @@ type run[N Node] struct {
 	compared comparisons
 	record   record
 	states   states
+	check    *input // the latest such input
 }
 
 type server[N Node] struct {
@@ -107,7 +110,9 @@ func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writ
 		if err := reader.read(lines.Bytes(), &given); err != nil {
 			return err
 		}
-		s.take(&given)
+		if s.take(&given) && given.Recheck {
+			s.recheck(&given)
+		}
 		current.effects = append(current.closeList(), '\n')
 		_, err = out.Write(current.effects)
 		current.effects = current.effects[:1]
@@ -118,10 +123,10 @@ func serve[N Node](protocol Protocol[N], build string, in io.Reader, out io.Writ
 	return lines.Err()
 }
 
-func (s *server[N]) take(given *input) {
-	returned := false // recover gives nil after panic(nil) too
+// take returns false after a panic.
+func (s *server[N]) take(given *input) (returned bool) {
 	defer func() {
-		cause := recover()
+		cause := recover() // nil after panic(nil) too
 		if _, isRecorded := cause.(refusal); !returned && !isRecorded {
 			current.recordPanic(withoutAddresses(fmt.Sprint(cause)), "")
 		}
@@ -143,11 +148,12 @@ func (s *server[N]) take(given *input) {
 	default:
 		s.step(given)
 	}
-	returned = true
+	return true
 }
 
 func (s *server[N]) step(given *input) {
 	current.now, current.setBack, current.verbose = given.Now, given.SetBack, given.Verbose
+	current.hasSynced = false
 	current.rand.Seed(int64(given.Random))
 	if given.Input == "start" {
 		s.start(given)
@@ -202,8 +208,8 @@ func (s *server[N]) start(given *input) {
 	}
 	r := s.runs[given.Run]
 	if r == nil {
-		r = &run[N]{make([]N, env.Nodes), make([]*Env, env.Nodes),
-			comparisons{make([]*compared, env.Nodes), map[place][]*compared{}}, newRecord(), states{}}
+		r = &run[N]{nodes: make([]N, env.Nodes), envs: make([]*Env, env.Nodes), record: newRecord(),
+			compared: comparisons{make([]*compared, env.Nodes), map[place][]*compared{}}}
 		s.runs[given.Run] = r
 	}
 	env.compared, r.compared.data[env.ID] = &r.compared, nil

@@ -337,6 +337,9 @@ func (p Protocol[N]) hello(build string) []byte {
 	all["version"] = 1
 	all["build"] = build
 	all["linearizable"] = !p.NotLinearizable
+	if len(p.Invariants) > 0 {
+		all["rechecks"] = true
+	}
 	if unguarded != "" {
 		all["unguarded"] = unguarded
 	}

@@ -2,13 +2,13 @@
 
 import base64
 import contextlib
-import json
+import marshal
 import math
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Final, Literal, NamedTuple, TypedDict
 
 from stampede._step import Process, step
-from stampede._values import encode, encode_with_sets, exact
+from stampede._values import decode, encode, encode_with_sets, exact
 
 _UNCHANGED: Any = object()
 
@@ -100,19 +100,20 @@ class Disk:
     def __init__(self, env: "Env", content: dict[str, Any]) -> None:
         self._emit = env._emit
         self._records = {key: _encode(value) for key, value in content["records"].items()}
-        self._log = [_encode(entry) for entry in content["log"]]
+        self._log: list[Any] = content["log"]
         self.dropped: int = content["dropped"]  # entries before those of `entries()`
         self._batch: list[tuple[str, Callable[[], object]]] | None = None
 
     def get(self, key: str, default: Any = None) -> Any:
-        return json.loads(self._records[key]) if key in self._records else default
+        return decode(self._records[key]) if key in self._records else default
 
     def keys(self) -> list[str]:
         return sorted(self._records)
 
     def entries(self) -> list[Any]:
         """Returns a copy of the log."""
-        return [json.loads(entry) for entry in self._log]
+        copy: list[Any] = marshal.loads(marshal.dumps(self._log))  # the fastest deep copy
+        return copy
 
     def _write(self, effect: str, apply: Callable[[], object]) -> None:
         if self._batch is None:
@@ -131,7 +132,7 @@ class Disk:
 
     def append(self, entry: Any) -> None:
         text = _encode(entry)
-        self._write(f'{{"do":"append","value":{text}}}', lambda: self._log.append(text))
+        self._write(f'{{"do":"append","value":{text}}}', lambda: self._log.append(decode(text)))
 
     def truncate(self, size: int) -> None:
         """Keeps the first `size` entries of the log. Dropped entries count."""
@@ -178,6 +179,7 @@ class Disk:
         if self._batch is not None:
             step.refuse(RuntimeError("a sync would not cover its batch: call it after the block"))
         self._emit(_encode({"do": "sync", "token": token}))
+        step.has_synced = True
 
 
 class Env:
@@ -214,6 +216,7 @@ class Env:
         """
         if step.clocks is None:
             return step.now / 1e6
+        step.has_read_moment = True
         if self.id not in step.clocks:
             step.refuse(RuntimeError("this version of the command gives invariants no clocks"))
         return step.clocks[self.id] / 1e6
@@ -223,6 +226,7 @@ class Env:
         """For invariants: whether the node waits for a sync, so that a crash may set it back."""
         if step.waiting is None:
             step.refuse(RuntimeError("env.syncing is for invariants: a step gives sync() a token"))
+        step.has_read_moment = True
         return self.id in step.waiting
 
     @property

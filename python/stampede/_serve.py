@@ -276,6 +276,7 @@ def serve(
         "build": _build(sources),
     }
     optional = {
+        "rechecks": bool(invariants),
         "promise": promise,
         "guarantees": _names(guarantees),
         "waives": _names(waives),

@@ -3,7 +3,6 @@
 import base64
 import dataclasses
 import gc
-import json
 import random
 import sys
 from collections.abc import Sequence
@@ -17,7 +16,9 @@ from stampede._serve import N
 from stampede._shared import SharedState
 from stampede._step import Process, step
 from stampede._swallowed import Swallowed
-from stampede._values import encode
+from stampede._values import decode, encode
+
+_CHECKED = encode({"do": "checked"})
 
 
 @dataclasses.dataclass
@@ -26,6 +27,7 @@ class _Run(Generic[N]):
     record: Record = dataclasses.field(default_factory=Record)
     inputs: int = 0
     latest: int = 0  # the node that took the latest step
+    check: dict[str, Any] = dataclasses.field(default_factory=dict)  # the latest such input
 
 
 class Server(Generic[N]):
@@ -50,12 +52,11 @@ class Server(Generic[N]):
         step.is_serving = True
 
     def loop(self) -> None:
-        decode = json.JSONDecoder().raw_decode
         with open(3, "rb") as inputs, open(4, "wb") as output:
             output.write(encode(self.hello).encode() + b"\n")
             output.flush()
             for line in inputs:
-                self.answer(decode(line.decode())[0])
+                self.answer(decode(line.decode()))
                 effects, step.effects, step.has_failed = step.effects, [], False
                 output.write(f"[{','.join(effects)}]\n".encode())
                 output.flush()
@@ -67,6 +68,7 @@ class Server(Generic[N]):
 
     def answer(self, given: dict[str, Any]) -> None:
         step.node = step.clocks = step.waiting = None
+        step.has_synced = step.has_read_moment = False
         step.verbose = "verbose" in given
         is_of_other_run = "run" in given and self.runs.get(given["run"]) is not self.run
         if given["input"] == "start" or is_of_other_run:
@@ -82,6 +84,29 @@ class Server(Generic[N]):
                 self.ask(given)
         except BaseException as error:
             step.fail(error)
+        self.run_guards()
+        if given["input"] == "check":
+            given.pop("events", None)
+            self.run.check = given
+        elif "recheck" in given and not step.has_failed:
+            self.recheck(given)
+
+    def recheck(self, given: dict[str, Any]) -> None:
+        """Answers the `check` that would follow this step, which saves a round trip."""
+        check = self.run.check
+        check["clocks"], check["waiting"] = given["clocks"], given["waiting"]
+        if step.has_synced:
+            check["waiting"].append(given["node"])
+        of_step, step.effects = step.effects, []
+        self.answer(check)
+        verdicts, step.effects = step.effects, of_step
+        if verdicts or step.has_read_moment:
+            checked = {"do": "checked", "momentary": step.has_read_moment}
+            of_step.append(encode(checked | {"verdicts": [*map(decode, verdicts)]}))
+        else:
+            of_step.append(_CHECKED)
+
+    def run_guards(self) -> None:
         self.run.inputs += 1
         self.swallowed.after_step(self.run.inputs)
         self.guard.after_step()
@@ -105,9 +130,8 @@ class Server(Generic[N]):
 
     def ask(self, given: dict[str, Any]) -> None:
         """Invariants may call a node's code, so they get a copy of its context variables."""
-        step.process = Process()
-        if self.run.latest in self.run.nodes:
-            step.process.context = self.run.nodes[self.run.latest].env._process.context.copy()
+        node = self.run.nodes.get(self.run.latest)
+        step.process = Process() if node is None else Process(node.env._process.context.copy())
         step.process.context.run(self.questions.answer, given, self.run.nodes, self.run.record)
 
     def take(self, given: dict[str, Any]) -> None:

@@ -20,11 +20,11 @@ PACKAGE = os.path.dirname(__file__)
 class Process:
     """What a node would keep in a process of its own, from its start to its crash."""
 
+    context: contextvars.Context = field(default_factory=contextvars.copy_context)
     generator: random.Random | None = None  # of the module random, once that is seeded
     uuids: dict[str, Any] = field(default_factory=dict)  # the last timestamps of the module uuid
     variables: dict[object, object] = field(default_factory=dict)  # its own values of globals
     tasks: list[Any] = field(default_factory=list)  # weak references to unfinished ones
-    context: contextvars.Context = field(default_factory=contextvars.copy_context)
 
 
 def shown(value: object) -> str:
@@ -88,9 +88,11 @@ class Step:
         self.is_serving = False  # the program's start is over
         self.is_muted = False  # what runs now belongs to no living node
         self.has_failed = False
+        self.has_synced = False
         # In an invariant: the clock of each node that it sees, and those that wait for a sync.
         self.clocks: dict[int, int] | None = None
         self.waiting: list[int] | None = None
+        self.has_read_moment = False  # an invariant has read one of these two
 
     def fail(self, error: BaseException, note: str = "") -> None:
         """Makes the error the finding of this step, unless it has one."""

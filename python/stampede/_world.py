@@ -85,6 +85,7 @@ def _now() -> int:
     """The clock of the node, in microseconds."""
     if step.clocks is None:
         return step.now
+    step.has_read_moment = True
     clocks = set(step.clocks.values())
     if len(clocks) != 1 and not is_called_by(["logging"]):
         step.refuse(RuntimeError("an invariant has no clock of its own: use a node's env.now"))

@@ -30,7 +30,7 @@ bool ReadAsAnyAnswer(const std::string& line, const Cluster<External>& cluster,
   Effects<External> effects;
   read |= IsAccepted(ReadEffects(line, {cluster, NodeId::Replica(0)}, replica, effects));
   std::vector<Failure> failures;
-  read |= IsAccepted(ReadVerdicts(line, {"mine"}, failures));
+  read |= IsAccepted(ReadVerdicts(line, failures));
   Returned returned;
   read |= IsAccepted(ReadReturned(line, "the model", returned));
   if (!read) return false;
