@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "stampede/kernel/tasks/machine.h"
+#include "stampede/kernel/tasks/trap_flags.h"
 
 namespace stampede::kernel {
 namespace {
@@ -16,6 +17,7 @@ std::array<unsigned, 4> Cpuid(unsigned leaf, unsigned part, unsigned core) {
   const auto [entry, is_new] = known.try_emplace({leaf, part, core});
   auto& [a, b, c, d] = entry->second;
   if (!is_new) return entry->second;
+  ClearTrapFlags();
   __cpuid_count(leaf, part, a, b, c, d);
   if (leaf == 1) b = (b & 0xFFFFFF) | core << 24;
   if (leaf == 1) c &= ~unsigned{bit_RDRND};

@@ -25,6 +25,7 @@
 #include <unistd.h>
 
 #include "stampede/kernel/tasks/embedded.h"
+#include "stampede/kernel/tasks/trap_flags.h"
 #include "stampede/replay/process/child_process.h"
 #include "stampede/replay/process/helpers.h"
 #include "stampede/replay/process/system_process.h"
@@ -110,6 +111,17 @@ class Stage {
     sched_setaffinity(process, sizeof(one), core >= 0 ? &one : &usable);
   }
 
+  void BeginTurns() {
+    if (!std::exchange(is_in_turns, true)) SetTrapFlags();
+  }
+  // The check reads the real clock. A peak of memory stays until its process ends, so it misses
+  // nothing as long as this comes before the end of each step and of each guest.
+  void EndTurns() {
+    if (!std::exchange(is_in_turns, false)) return;
+    ClearTrapFlags();
+    EndIfHelpersExceedMemory();
+  }
+
   // In a fork, guests are children of its parent, which is told of each: by its id when it begins,
   // and by the negative when it was killed.
   bool is_in_fork() const { return to_parent >= 0; }
@@ -124,6 +136,7 @@ class Stage {
   std::unique_ptr<Guest> blank;
   Registers first_registers{};
   int on_one_core = 0;
+  bool is_in_turns = false;
   bool cannot_patch = false;
   int core = -1;
   cpu_set_t usable{};
@@ -247,6 +260,10 @@ OnOneCore::~OnOneCore() {
   sched_setaffinity(0, sizeof(stage.usable), &stage.usable);
 }
 
+TurnsInARow::~TurnsInARow() {
+  Stage::OfThisThread().EndTurns();
+}
+
 absl::StatusOr<std::unique_ptr<Guest>> Guest::Blank(Registers& registers) {
   Stage& stage = Stage::OfThisThread();
   if (stage.blank == nullptr) {
@@ -271,6 +288,7 @@ bool Guest::is_own() const {
 
 Guest::~Guest() {
   if (!is_own()) return;
+  stage_.EndTurns();
   internal::OwnHelpers().Remove(id_);
   kill(id_, SIGKILL);
   stage_.is_in_fork() ? stage_.TellParent(-id_) : static_cast<void>(ReapHelper(id_));
@@ -307,8 +325,8 @@ Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   CopyRegisters(registers, channel.registers);
   channel.clocks = clocks;
   channel.traps_remaps = traps_remaps;
+  stage_.BeginTurns();
   Give(Order::kResume);
-  EndIfHelpersExceedMemory();
   if (is_gone_) return {SIGKILL, 0, 0};
   channel.registers.vector_bytes = registers.vector_bytes;  // the program can write there
   CopyRegisters(channel.registers, registers);

@@ -89,6 +89,7 @@ class Guest {
   bool ReplaceByFork();
   // Runs the thread until it makes a call or faults. The signal is SIGKILL if the process is gone.
   // The stub makes the calls about memory itself; with `traps_remaps`, not mprotect and mremap.
+  // REQUIRES: a TurnsInARow exists.
   Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
   // Makes one of those two, munmap or madvise. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
@@ -143,6 +144,16 @@ class OnOneCore {
   OnOneCore(const OnOneCore&) = delete;
   OnOneCore& operator=(const OnOneCore&) = delete;
   ~OnOneCore();
+};
+
+// The scope of some calls of Guest::Run(), within one step. From the first of them to its end, the
+// rules of SetTrapFlags() apply. Its end checks the guests' memory against the limit.
+class TurnsInARow {
+ public:
+  TurnsInARow() = default;
+  TurnsInARow(const TurnsInARow&) = delete;
+  TurnsInARow& operator=(const TurnsInARow&) = delete;
+  ~TurnsInARow();
 };
 
 }  // namespace stampede::kernel

@@ -171,6 +171,7 @@ bool Machine::MayGoOn(const Thread& one) const {
 
 void Machine::Resume() {
   if (end_.has_value()) return;
+  const TurnsInARow turns;
   ++changes_;
   // Each segment that crosses loopback resumes the machine, within the same step.
   if (std::exchange(latest_resume_, env().Now()) != env().Now()) calls_left_ = kCallsInAStep;

@@ -231,6 +231,7 @@ absl::Status Machine::Load(const Launch& launch, bool starts_alike, Loaded& load
   const ClockPage clocks = std::exchange(
       clocks_, {(first.uptime - kBefore).microseconds() * 1'000 + task().id * std::int64_t{1'000},
                 starts_alike ? (first.wall - first.uptime).microseconds() * 1'000 : 0, 0, 0, 0});
+  const TurnsInARow turns;
   is_loading_ = true;
   draws_ = 0;
   const Result error = Exec(launch);
