@@ -334,6 +334,17 @@ Trap Guest::Run(Registers& registers, ClockPage& clocks, bool traps_remaps) {
   return channel.trap;
 }
 
+void Guest::BeginSingleSteps(std::size_t count) {
+  stage_.channel->steps.wanted = std::min(count, SingleSteps::kMax);
+  stage_.channel->steps.done = 0;
+}
+
+std::span<const Address> Guest::EndSingleSteps() {
+  SingleSteps& steps = stage_.channel->steps;
+  steps.wanted = 0;
+  return {steps.path, std::min(steps.done, SingleSteps::kMax)};  // the program can write there
+}
+
 std::chrono::nanoseconds Guest::ProcessorTime() const {
   clockid_t clock = 0;
   timespec used = {};

@@ -93,6 +93,11 @@ class Guest {
   Trap Run(Registers& registers, ClockPage& clocks, bool traps_remaps);
   // Makes one of those two, munmap or madvise. `call` has its number and its arguments.
   std::int64_t Remap(std::initializer_list<std::int64_t> call) { return Give(Order::kCall, call); }
+  // Until EndSingleSteps(), Run() continues past up to `count` traps of kTrapFlag, or fewer if
+  // there is no room for their addresses.
+  void BeginSingleSteps(std::size_t count);
+  // Returns where the thread stood at each of those traps. The next Run() may overwrite it.
+  std::span<const Address> EndSingleSteps();
 
   // If not 0, Run() ends after so many milliseconds with a SIGTRAP of the code SI_USER. That
   // may also come at the beginning of the next Run().

@@ -180,6 +180,7 @@ class Machine final : public Process {
   // turns.cc
   void RunUntilTrap();
   bool StepOnce();
+  bool StepThrough(std::size_t count, std::vector<Address>& path);
   bool PassBreakpoint();
   bool PerhapsStall(Stalls::Site site);
   std::optional<Update> UpdateAt(Stalls::Site site);

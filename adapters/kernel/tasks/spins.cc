@@ -59,11 +59,12 @@ bool Machine::LookForSpin(std::size_t steps, std::chrono::nanoseconds computed) 
   bool goes_on = true;
   EndlessLoop loop = FindEndlessLoop(
       guest(), self.context.registers,
-      [&] {
+      [&](std::size_t count, std::vector<Address>& path) {
         if (threads_.size() > 1)
           NoteSearching();  // the limit is applied below, not by the watchdog
-        spin.seen.insert(self.general(REG_RIP));
-        return goes_on = StepOnce();
+        goes_on = StepThrough(count, path);
+        spin.seen.insert(path.begin(), path.end());
+        return goes_on;
       },
       steps);
   if (!loop.is_proven) {
@@ -135,9 +136,8 @@ void Machine::NoteOpenSpins() const {
 // false if it has met a breakpoint.
 bool Machine::MoveOnInSpin() {
   Thread::Spin& spin = thread_->spin;
-  for (auto left = spin.loop.length + Below(env().Random(), spin.loop.length); left > 0; --left) {
-    if (!StepOnce()) return false;
-  }
+  std::vector<Address> path;
+  if (!StepThrough(spin.loop.length + Below(env().Random(), spin.loop.length), path)) return false;
   thread_->context.trap.reset();
   spin.memory = MemoryOf(spin.loop, guest());
   ++changes_;
@@ -178,10 +178,8 @@ void Machine::WaitInSpin() {
 void Machine::WaitInGuessedSpin() {
   constexpr int kGuessesOfADoubling = 4;
   Thread::Spin& spin = thread_->spin;
-  for (auto left = Below(env().Random(), std::max<std::size_t>(spin.loop.length, 1)); left > 0;
-       --left) {
-    if (!StepOnce()) return;
-  }
+  std::vector<Address> path;
+  if (!StepThrough(Below(env().Random(), std::max<std::size_t>(spin.loop.length, 1)), path)) return;
   thread_->context.trap.reset();
   ++changes_;
   spin.waits = true;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -13,7 +14,6 @@
 namespace stampede::kernel {
 namespace {
 
-constexpr std::uint64_t kTrapFlag = 0x100;
 // Go's runtime pauses 120 times before it makes a call. Without `varies_threads`, pauses end a
 // turn only if the thread would otherwise never go on.
 constexpr std::int64_t kPausesInATurn = 128;
@@ -31,7 +31,7 @@ void Machine::RunUntilTrap() {
   const auto longest_pause = std::clamp<std::size_t>(
       std::bit_floor(static_cast<std::size_t>(internal::OwnStepTimeout().count()) / 4), kFirstLook,
       512);
-  constexpr std::size_t kStepsOfAMillisecond = 16;  // so the search adds a fifth to a long turn
+  constexpr std::size_t kStepsOfAMillisecond = 16;  // so the search adds little to a long turn
   Thread& self = *thread_;
   const std::int64_t pauses = settings_.varies_threads ? kPausesInATurn : kPausesWithoutVariation;
   bool may_wait = !is_loading_ && (threads_.size() > 1 || !task().timers.empty());
@@ -76,6 +76,19 @@ bool Machine::StepOnce() {
   if (self.context.trap->signal == SIGSYS)
     self.general(REG_R11) &= ~kTrapFlag;  // syscall copies the flags
   return IsOurTrap(*self.context.trap);
+}
+
+// As `count` calls of StepOnce(), but most of them need no switch to the simulator. `path` becomes
+// the addresses of the instructions that it has begun.
+bool Machine::StepThrough(std::size_t count, std::vector<Address>& path) {
+  bool goes_on = true;
+  for (path.clear(); goes_on && path.size() < count;) {
+    path.push_back(thread_->general(REG_RIP));
+    guest().BeginSingleSteps(count - path.size());
+    goes_on = StepOnce();
+    std::ranges::copy(guest().EndSingleSteps(), std::back_inserter(path));
+  }
+  return goes_on;
 }
 
 // --- Stalls --------------------------------------------------------------------------------------

@@ -54,6 +54,16 @@ def test_the_handler_of_those_faults_hides_no_crash(tmp_path, calls, crash):
     assert "SIGSEGV" in said, said
 
 
+def test_the_search_for_a_spin_takes_few_turns(tmp_path):
+    """Each of the 20 searches has more than 128 single steps."""
+    plays = """volatile int turn; void* Play(void* own) {
+        for (int i = (long)own; i < 20; i += 2) { while (turn != i); ++turn; } return 0; }"""
+    body = 'pthread_t other; pthread_create(&other, 0, Play, (void*)1); Play(0); puts("goes on");'
+    said, seen = observe(tmp_path, compiled(tmp_path, body, plays))
+    assert "goes on" in said, said
+    assert seen["turn-set"] + seen["turn-clear"] < 20 * 64, seen
+
+
 def test_the_memory_of_a_process_that_ends_within_a_step_counts(tmp_path):
     body = """if (fork() == 0)
         mmap(0, 12 << 20, PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_POPULATE, -1, 0), _exit(0);"""

@@ -54,7 +54,7 @@ struct Flow {
 
 class LoopFinder {
  public:
-  LoopFinder(const Guest& guest, Registers& registers, absl::FunctionRef<bool()> step)
+  LoopFinder(const Guest& guest, Registers& registers, Stepper step)
       : guest_(guest), registers_(registers), step_(step) {
     ZydisDecoderInit(&decoder_, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
   }
@@ -62,18 +62,18 @@ class LoopFinder {
   EndlessLoop Find(std::size_t steps) {
     std::vector<Flow> first;
     std::vector<Flow> second;
-    if (!FindRound(steps) || !RunRound(&first)) return {};
+    if (!FindRound(steps) || !DecodeRound(first)) return {};
     EndlessLoop loop = {false, path_.front(), path_.size(), {}};
     for (const Flow& flow : first) cells_.insert(flow.stores.begin(), flow.stores.end());
     for (std::size_t i = 0; i < widths_.size(); ++i) cells_.insert({i, widths_[i]});
     const auto before = std::make_unique<Registers>(registers_);
     const Values old = Look();
-    if (!RunRound(&second) || first != second) return loop;
+    if (!DecodeRound(second) || first != second) return loop;
     const Values now = Look();
-    if (!KeepsItsPath(second, *before, old, now) || !RunRound(nullptr)) return loop;
+    if (!KeepsItsPath(second, *before, old, now) || !RunRound()) return loop;
     SettleCounters(old, now);
     // Two more rounds overwrite the copies of the counters' old values.
-    if (!RunRound(nullptr) || !RunRound(nullptr)) return loop;
+    if (!RunRound() || !RunRound()) return loop;
     loop.is_proven = true;
     for (const Flow& flow : second) {
       for (const Cell& cell : flow.loads) {
@@ -102,13 +102,13 @@ class LoopFinder {
   // Takes the shortest period of the path (Knuth, Morris and Pratt), and steps to the beginning of
   // its least rotation.
   bool FindRound(std::size_t steps) {
+    if (!step_(steps - 1, path_)) return false;
+    path_.push_back(instruction());
     std::vector<std::size_t> border = {0};
-    for (path_ = {instruction()}; path_.size() < steps;) {
-      if (!step_()) return false;
+    for (const Address at : std::span(path_).subspan(1, steps - 1)) {
       std::size_t length = border.back();
-      while (length > 0 && path_[length] != instruction()) length = border[length - 1];
-      border.push_back(length + (path_[length] == instruction() ? 1 : 0));
-      path_.push_back(instruction());
+      while (length > 0 && path_[length] != at) length = border[length - 1];
+      border.push_back(length + (path_[length] == at ? 1 : 0));
     }
     const std::size_t period = steps - border.back();
     if (2 * period > steps) return false;
@@ -117,16 +117,15 @@ class LoopFinder {
     for (std::size_t i = 1; i < period; ++i) {
       if (std::ranges::lexicographical_compare(from(i), from(head))) head = i;
     }
-    for (std::size_t at = (steps - 1) % period; at != head; at = (at + 1) % period) {
-      if (!step_()) return false;
-    }
+    if (!step_((head + period - (steps - 1) % period) % period, latest_path_)) return false;
     path_ = std::vector(from(head).begin(), from(head).end());
     return true;
   }
 
-  bool RunRound(std::vector<Flow>* flows) {
+  bool RunRound() { return step_(path_.size(), latest_path_) && latest_path_ == path_; }
+  bool DecodeRound(std::vector<Flow>& flows) {
     return std::ranges::all_of(path_, [&](Address at) {
-      return instruction() == at && (flows == nullptr || Decode(flows->emplace_back())) && step_();
+      return instruction() == at && Decode(flows.emplace_back()) && step_(1, latest_path_);
     });
   }
 
@@ -311,17 +310,18 @@ class LoopFinder {
 
   const Guest& guest_;
   Registers& registers_;
-  const absl::FunctionRef<bool()> step_;
+  const Stepper step_;
   ZydisDecoder decoder_{};
   std::vector<Address> path_;
+  std::vector<Address> latest_path_;
   std::set<Cell> cells_;                                        // that the loop writes
   std::array<std::size_t, kGeneralRegisters.size()> widths_{};  // of the latest write of each, or 0
 };
 
 }  // namespace
 
-EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers,
-                            absl::FunctionRef<bool()> step, std::size_t steps) {
+EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers, Stepper step,
+                            std::size_t steps) {
   return LoopFinder(guest, registers, step).Find(steps);
 }
 

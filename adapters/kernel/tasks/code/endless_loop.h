@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <map>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "stampede/kernel/tasks/guest.h"
@@ -20,11 +21,14 @@ struct EndlessLoop {
   bool shares = false;                   // it writes to memory other than the top of its stack
 };
 
-// `step` runs one instruction and updates `registers`, or returns false if that has trapped. It
-// finds loops of up to `steps` / 2 instructions. The thread then stands at the head. After a proof
+// Runs `count` instructions, sets `path` to their addresses, and updates the thread's registers.
+// Returns false if one has trapped.
+using Stepper = absl::FunctionRef<bool(std::size_t count, std::vector<Address>& path)>;
+
+// Finds loops of up to `steps` / 2 instructions. The thread then stands at the head. After a proof
 // its counters hold values that do not depend on the number of rounds so far.
-EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers,
-                            absl::FunctionRef<bool()> step, std::size_t steps);
+EndlessLoop FindEndlessLoop(const Guest& guest, Registers& registers, Stepper step,
+                            std::size_t steps);
 
 }  // namespace stampede::kernel
 

@@ -18,6 +18,8 @@ inline constexpr int kMostGuests = 1'024;
 inline constexpr std::int64_t kNanosecondsOfALook = 100;  // at a clock
 // `int` with this number takes the place of the instruction pause.
 inline constexpr std::int64_t kPauseVector = 0xF3;
+// With this flag a thread traps after each instruction.
+inline constexpr std::uint64_t kTrapFlag = 0x100;
 
 // A thread of the program.
 struct Registers {
@@ -44,6 +46,14 @@ struct ClockPage {
   std::int64_t has_read_wall;
 };
 
+// The single steps after which the stub resumes the thread by itself.
+struct SingleSteps {
+  static constexpr std::uint64_t kMax = 256;
+  std::uint64_t wanted;
+  std::uint64_t done;
+  std::uint64_t path[kMax];  // where the thread stood after each
+};
+
 enum class Order : int {
   kResume,   // go on with `registers`
   kCall,     // make `call` for real
@@ -63,6 +73,7 @@ struct Channel {
   Trap trap;
   ClockPage clocks;
   Registers registers;
+  SingleSteps steps;
 };
 
 }  // namespace stampede::kernel

@@ -186,6 +186,12 @@ void OnTrap(int signal, siginfo_t* info, ucontext_t* context) {
     live[REG_RIP] += 2;
     return;
   }
+  if (SingleSteps& steps = channel.steps;
+      signal == SIGTRAP && info->si_code == TRAP_TRACE && steps.done < steps.wanted) {
+    steps.path[steps.done++ % SingleSteps::kMax] = static_cast<std::uint64_t>(live[REG_RIP]);
+    live[REG_EFL] |= greg_t{kTrapFlag};  // popf may have cleared it
+    return;
+  }
   // Shared memory must not get into a process that is kept for later starts.
   const bool is_wanted = call[0] == SYS_mmap ? (call[4] & MAP_TYPE) != MAP_PRIVATE
                                              : channel.traps_remaps && (call[0] == SYS_mprotect ||
