@@ -1,6 +1,7 @@
 #include "stampede/hosted/library/redirects.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstdio>
 #include <cstring>
@@ -37,6 +38,19 @@ T* At(std::int64_t address) {
 }
 char* ThreadLocalBlock() {
   return At<char>(static_cast<std::int64_t>(AddressOf(&anchor)) + layout.from_anchor);
+}
+
+// GCC 12 compiles std::swap_ranges to a loop over single bytes, and this runs twice in each call of
+// a library.
+void SwapBytes(char* one, char* other, std::size_t size) {
+  constexpr std::size_t kPiece = 16;
+  for (; size >= kPiece; size -= kPiece, one += kPiece, other += kPiece) {
+    std::array<char, kPiece> kept;
+    std::memcpy(kept.data(), one, kPiece);
+    std::memcpy(one, other, kPiece);
+    std::memcpy(other, kept.data(), kPiece);
+  }
+  std::swap_ranges(one, one + size, other);
 }
 
 struct Streams {
@@ -77,9 +91,9 @@ Redirects::Redirects(Env& env) : env_(env) {
 
 void Redirects::SwapThreadLocals() {
   char* const block = ThreadLocalBlock();
-  char* const zeros = block + layout.zeros_begin;
-  std::swap_ranges(zeros, zeros + layout.zeros_size,
-                   std::swap_ranges(block, block + layout.data_size, thread_locals_.data()));
+  SwapBytes(block, thread_locals_.data(), layout.data_size);
+  SwapBytes(block + layout.zeros_begin, thread_locals_.data() + layout.data_size,
+            layout.zeros_size);
 }
 
 // The C library writes its streams without a call that could be overridden, so they are replaced.
