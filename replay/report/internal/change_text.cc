@@ -63,14 +63,37 @@ void AddShortFields(const std::string& path, std::string_view json, std::vector<
   }
 }
 
+bool IsLong(const Change& change) {
+  return std::max(change.before.size(), change.after.size()) > kShortValue + 8;
+}
+
+// As PlainValue(), but a long object lacks its fields that are 0, false or empty. "" if all are.
+std::string WithoutEmptyFields(std::string_view json) {
+  for (const std::string_view empty : {"0", "false", "null", "\"\"", "[]", "{}"}) {
+    if (json == empty) return "";
+  }
+  if (!HasParts(json)) return PlainValue(json);
+  std::vector<std::string> parts;
+  for (const auto& [name, value] : NamedParts(json)) {
+    const std::string text = WithoutEmptyFields(value);
+    if (json[0] == '[') parts.push_back(text.empty() ? PlainValue(value) : text);
+    if (json[0] == '{' && !text.empty()) parts.push_back(name + " " + text);
+  }
+  return parts.empty() ? "" : json[0] + absl::StrJoin(parts, ", ") + json.back();
+}
+
+std::string BriefValue(const std::string& json, const TrackedValues& tracked) {
+  const std::string lean = json.size() > 2 * kShortValue ? WithoutEmptyFields(json) : "";
+  return Abridged(lean.empty() ? PlainValue(json) : lean, tracked, kValueWidth);
+}
+
 // What a value was is usually in an earlier row. It is repeated if the step takes something back.
 std::string ShowBriefChange(const Change& change, const TrackedValues& tracked) {
   using stampede::internal::ParseNumber;
-  const auto show = [&tracked](const std::string& json) {
-    return Abridged(PlainValue(json), tracked, kValueWidth);
-  };
+  const auto show = [&tracked](const std::string& json) { return BriefValue(json, tracked); };
   if (change.after.empty() || (change.after == "null" && !change.before.empty())) {
-    return absl::StrCat(change.path, " ", show(change.before),
+    const bool is_known = IsLong(change) && !tracked.AreIn(change.before);
+    return absl::StrCat(change.path, is_known ? "" : " " + show(change.before),
                         change.before == "null" ? " -> absent" : " -> none");
   }
   const auto before = ParseNumber<std::int64_t>(change.before);
@@ -231,6 +254,9 @@ std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
   const auto others = std::ranges::stable_partition(ranked, [&tracked](const Change* change) {
     return tracked.AreIn(change->before) || tracked.AreIn(change->after);
   });
+  // One long value would take the room of several short ones.
+  std::ranges::stable_partition(
+      others, [](const Change* change) { return !IsLong(*change) || change->after.empty(); });
   const std::ptrdiff_t with_value = std::min(others.begin() - ranked.begin(), kMaxTracked);
   std::vector<std::string> items;
   std::size_t used = 0;

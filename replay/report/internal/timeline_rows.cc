@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kFieldsWidth = 80;
 constexpr std::size_t kChangesWidth = 100;
 constexpr std::size_t kKeyWidth = 44;
-constexpr std::size_t kUnchangedWidth = 90;
+constexpr std::size_t kUnchangedWidth = 66;
 constexpr std::size_t kMaxLogLines = 4;
 constexpr std::size_t kMaxLineLength = 260;
 
@@ -304,10 +304,18 @@ class RowWriter {
     if (!step.doubt.empty()) cells.state.push_back(step.doubt);
     // A pure step's changes say what it writes, unless that is where it went wrong.
     if (!step.writes.empty() && (run_.hides_state || step.shows_writes)) {
-      std::vector<std::string> writes = ShowBriefChanges(step.writes, tracked_, kFieldsWidth);
+      // A long value stands once in a row.
+      std::vector<Change> written = step.writes;
+      for (Change& write : written) {
+        if (write.after.size() > kKeyWidth &&
+            std::ranges::count(step.changes, write.after, &Change::after) > 0)
+          write = {write.path, "", "(the same)"};
+      }
+      std::vector<std::string> writes = ShowBriefChanges(written, tracked_, kFieldsWidth);
       writes[0].insert(0, "writes ");
       Append(std::move(writes), cells.state);
     }
+    if (!step.shows_state && !run_.hides_state && !cells.state.empty()) return;
     for (const std::string& mark : step.marks) cells.state.push_back("[" + mark + "]");
   }
 

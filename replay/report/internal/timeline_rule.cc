@@ -153,10 +153,12 @@ void PinViolation(const Violation& violation, RunEvents& run) {
   if (IsStuck(run)) return;
   // The handler behind a step sent its message. The end of a sync only continues a handler.
   RunEvent* event = FindStep(run, violation.step);
+  bool sets_timer = false;  // which says little about its state
   for (bool is_first = true; event != nullptr; is_first = false) {
     const bool continues = event->input == InputKind::kSynced;
     event->is_pinned = true;
-    event->shows_state = is_first || !continues;
+    event->shows_state = is_first || (!continues && !sets_timer);
+    sets_timer = event->input == InputKind::kExpire;
     event = is_first || continues ? FindStep(run, event->cause) : nullptr;
   }
 }

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any
 
 Step = dict[str, Any]
+LONG_RUN = 45  # steps
 
 
 def differences(a: Any, b: Any, path: str = "") -> set[str]:
@@ -38,7 +39,7 @@ def steps_of(program: list[str], scenario: dict[str, Any], folder: Path) -> list
 
     file, trace, whole = (folder / name for name in ("run.json", "run.jsonl", "whole.jsonl"))
     file.write_text(json.dumps(scenario))
-    call("run", file, "--trace", trace)
+    call("run", file, "--trace", trace, "--search", "none")
     call("replay", trace, "--trace", whole, "--states", "--whole")
     steps = [step for step in map(json.loads, whole.read_text().splitlines()) if "effects" in step]
     trace.unlink()
@@ -105,6 +106,7 @@ def is_shown(output: str, step: int, changes: set[str]) -> str:
 def measure(options: argparse.Namespace, program: list[str], defect: str, folder: Path) -> str:
     hunt = [options.program, "hunt", *options.protocol, *program[1:], "--defect", defect]
     hunt += ["--seed", str(options.seed), "--runs", str(options.runs), "--jobs", "1", "-o", "found"]
+    hunt += ["--shrink-runs", str(options.shrink_runs)] if options.shrink_runs else []
     output = subprocess.run(hunt, cwd=folder, capture_output=True, text=True).stdout
     (folder / "output.txt").write_text(output)
     files = sorted(folder.glob("found/groups/*/story.json"))
@@ -118,12 +120,10 @@ def measure(options: argparse.Namespace, program: list[str], defect: str, folder
     # An assertion has no effect, so its step may be the first that differs.
     step, changes = guilty or (wrong[-1]["step"], set())
     shown = rows_of(output)
-    whole = all(one["step"] in shown or re.match("boot#1 |sync#", one["name"]) for one in wrong)
-    result = f"{'whole' if whole else 'not whole'}, {is_shown(output, step, changes)}"
-    print(
-        f"{defect}: step {step} of {len(wrong)}, {len(output.splitlines())} rows, {result}",
-        flush=True,
-    )
+    # Every rule shows a short run whole, and the violating step.
+    is_long = len(wrong) >= LONG_RUN and step != wrong[-1]["step"]
+    result = f"{'long' if is_long else 'short'}, {is_shown(output, step, changes)}"
+    print(f"{defect}: step {step} of {len(wrong)}, {len(shown)} rows, {result}", flush=True)
     return result
 
 
@@ -135,6 +135,7 @@ def main() -> None:
     parser.add_argument("--hides-state", action="store_true", help="for hosted nodes")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--runs", type=int, default=1000)
+    parser.add_argument("--shrink-runs", type=int, help="a small number gives longer findings")
     parser.add_argument("--every", type=int, default=1, help="take only every Nth defect")
     parser.add_argument("--first", type=int, default=0)
     parser.add_argument("--keep", type=Path, help="a new directory for the hunts")
