@@ -143,6 +143,8 @@ test('the page has the rows that the terminal prints, and the headline once', as
   assert.ok(rows.length >= starts.length, `${rows.length} rows, ${starts.length} in the terminal`);
   const headline = terminal.split('\n')[1].trim();
   assert.equal((await page.locator('body').innerText()).split(headline).length, 2, headline);
+  await page.getByRole('button', {name: 'Client history'}).click();
+  assert.match(await page.locator('.history').textContent(), /c0: write new, never answered/, 'without the messages of its row');
   await page.close();
 });
 

@@ -150,14 +150,19 @@ std::string AboutSteps(const std::string& sentence, const std::vector<std::uint6
 // translation. That has no keys or errors, and makes a read of a cas that finds no key.
 void UseWordsOfTimeline(const report::Timeline& timeline, const std::vector<std::uint64_t>& steps,
                         Explanation& explanation) {
+  // A row may go on with the messages that were sent.
+  static constexpr char kEffects[] = " -> ";
   std::map<std::uint64_t, std::string> events;  // by step
   for (const report::Row& row : timeline.rows) {
-    if (row.kind == report::RowKind::kOperation) events.emplace(row.step, row.brief.event);
+    const std::string& event = row.brief.event;
+    if (row.kind == report::RowKind::kOperation)
+      events.emplace(row.step, event.substr(0, event.find(kEffects)));
   }
   const auto event_at = [&](std::uint32_t line) {
     return line < steps.size() ? events[steps[line]] : "";
   };
   for (ExplainedOperation& one : explanation.operations) {
+    if ((one.text + one.answer).find(kEffects) != std::string::npos) continue;
     const std::string text = event_at(one.call_line);
     const std::string start = text + " returns ";
     const std::string end = event_at(one.end_line);
