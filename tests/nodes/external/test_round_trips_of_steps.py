@@ -1,5 +1,6 @@
 """A step and its invariants take one round trip, and a hunt starts its program twice."""
 
+import itertools
 import json
 import shlex
 import sys
@@ -39,13 +40,17 @@ def test_a_recheck_sees_what_a_check_would(program, tmp_path):  # noqa: F811
         assert code == 0, said
         return [json.loads(line) for line in path.read_text().splitlines()]
 
+    def views(noted):
+        """A step that the program does not see may repeat a view, which needs no evaluation."""
+        return [view for view, _ in itertools.groupby(one[1:] for one in noted)]
+
     separate, together = notes(False), notes(True)
     assert sum(one[0] == "check" for one in together) < len(separate) / 2
-    expected, seen = [one[1:] for one in separate], [one[1:] for one in together]
+    expected, seen = views(separate), views(together)
     # No check follows a step in which its node crashes.
-    checked = {tuple(one[:2]) for one in expected if one[1] in one[2]}
-    assert [one for one in seen if tuple(one[:2]) in checked and one[1] in one[2]] == [
-        one for one in expected if one[1] in one[2]
+    checked = {step for step, node, nodes, *_ in expected if node in nodes}
+    assert [one for one in seen if one[0] in checked] == [
+        one for one in expected if one[0] in checked
     ]
     assert len({tuple(one[2]) for one in seen}) > 3 and any(one[3] for one in seen)
 
