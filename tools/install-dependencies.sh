@@ -30,7 +30,7 @@ nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-e
        python3-venv redis-server "${rust[@]}" "${wheel[@]}")
 servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymongo python3-pymysql rabbitmq-server rsync
          zookeeper)
-browser=(chromium fonts-dejavu-core)
+browser=(python3 chromium fonts-dejavu-core)
 # Another Node.js than Debian's may be there.
 command -v node >/dev/null || page+=(nodejs)
 command -v npm >/dev/null || browser+=(npm)

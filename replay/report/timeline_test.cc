@@ -140,6 +140,13 @@ TEST(TimelineRows, PutAFieldThatSeldomChangesFirst) {
               ElementsAre("log.7 1", "owner 1", "counter 1", "log.8 1"));
 }
 
+TEST(TimelineRows, LeaveOutOnlyTheFieldsOfALongValueThatTheRunNeverUses) {
+  RunEvents run = RunOfSteps({{"Put", {"a"}}, {"Put", {"b"}}});
+  run.events[0].changes[0].after = R"({"session":0,"members":[],"operation":"write","value":0})";
+  run.events[1].changes[0].after = R"({"session":0,"members":[],"operation":"write","value":7})";
+  EXPECT_THAT(RowsOf(run, {})[0].brief.state, ElementsAre("a {operation write, value 0}"));
+}
+
 TEST(TimelineRule, ShowsAnEarlyRareStepAndTheFirstOfEachKindButNoRepeatedPoll) {
   std::vector<std::pair<std::string, std::vector<std::string>>> steps(300, {"Put", {"log.1"}});
   for (std::size_t i = 1; i < steps.size(); i += 2) steps[i] = {"Poll", {}};

@@ -67,30 +67,17 @@ bool IsLong(const Change& change) {
   return std::max(change.before.size(), change.after.size()) > kShortValue + 8;
 }
 
-// As PlainValue(), but a long object lacks its fields that are 0, false or empty. "" if all are.
-std::string WithoutEmptyFields(std::string_view json) {
-  for (const std::string_view empty : {"0", "false", "null", "\"\"", "[]", "{}"}) {
-    if (json == empty) return "";
-  }
-  if (!HasParts(json)) return PlainValue(json);
-  std::vector<std::string> parts;
-  for (const auto& [name, value] : NamedParts(json)) {
-    const std::string text = WithoutEmptyFields(value);
-    if (json[0] == '[') parts.push_back(text.empty() ? PlainValue(value) : text);
-    if (json[0] == '{' && !text.empty()) parts.push_back(name + " " + text);
-  }
-  return parts.empty() ? "" : json[0] + absl::StrJoin(parts, ", ") + json.back();
-}
-
-std::string BriefValue(const std::string& json, const TrackedValues& tracked) {
-  const std::string lean = json.size() > 2 * kShortValue ? WithoutEmptyFields(json) : "";
-  return Abridged(lean.empty() ? PlainValue(json) : lean, tracked, kValueWidth);
+bool IsEmptyValue(std::string_view json) {
+  return json == "0" || json == "false" || json == "null" || json == "\"\"" || json == "[]" ||
+         json == "{}";
 }
 
 // What a value was is usually in an earlier row. It is repeated if the step takes something back.
 std::string ShowBriefChange(const Change& change, const TrackedValues& tracked) {
   using stampede::internal::ParseNumber;
-  const auto show = [&tracked](const std::string& json) { return BriefValue(json, tracked); };
+  const auto show = [&tracked](const std::string& json) {
+    return Abridged(PlainValue(json), tracked, kValueWidth);
+  };
   if (change.after.empty() || (change.after == "null" && !change.before.empty())) {
     const bool is_known = IsLong(change) && !tracked.AreIn(change.before);
     return absl::StrCat(change.path, is_known ? "" : " " + show(change.before),
@@ -192,6 +179,25 @@ bool TrackedValues::AreIn(std::string_view text) const {
     }
     return false;
   });
+}
+
+void UsedFields::Add(std::string_view json) {
+  if (!HasParts(json)) return;
+  for (const JsonSpan& part : PartsOfJson(json)) {
+    if (!IsEmptyValue(part.value)) keys_.emplace(part.key);
+    Add(part.value);
+  }
+}
+
+std::string UsedFields::Keep(std::string_view json) const {
+  if (!HasParts(json)) return std::string(json);
+  std::vector<std::string> parts;
+  for (const JsonSpan& part : PartsOfJson(json)) {
+    if (part.key.empty()) parts.push_back(Keep(part.value));
+    if (!part.key.empty() && keys_.contains(part.key))
+      parts.push_back(std::string(part.key) + ":" + Keep(part.value));
+  }
+  return json[0] + absl::StrJoin(parts, ",") + json.back();
 }
 
 bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked) {

@@ -3,6 +3,8 @@
 #define STAMPEDE_REPLAY_REPORT_INTERNAL_CHANGE_TEXT_H_
 
 #include <cstddef>
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +33,18 @@ class TrackedValues {
 
  private:
   std::vector<std::string> values_;
+};
+
+// The fields that are not always 0, false or empty. An entry of a log may have many that a run
+// never uses.
+class UsedFields {
+ public:
+  void Add(std::string_view json);
+  // `json` without the other fields, at any depth. REQUIRES: it was added.
+  std::string Keep(std::string_view json) const;
+
+ private:
+  std::set<std::string, std::less<>> keys_;
 };
 
 bool HasValue(const std::vector<Change>& changes, const TrackedValues& tracked);

@@ -143,6 +143,12 @@ class RowWriter {
       if (event.state != nullptr) states[node] = event.state.get();
       std::set<std::string> changed;
       for (const Change& change : event.changes) changed.insert(FieldOfPath(change.path));
+      for (const std::vector<Change>* changes : {&event.changes, &event.writes}) {
+        for (const Change& change : *changes) {
+          used_.Add(change.before);
+          used_.Add(change.after);
+        }
+      }
       for (const std::string& field : changed) ++frequencies_[{RoleOf(run, event), field}];
       for (const Change& change : event.changes) {
         paths[node].insert(change.path);
@@ -243,8 +249,7 @@ class RowWriter {
       for (const Change& field : *step.state) {
         if (IsUnchanged(field, step) && variables_.contains(field.path)) held.push_back(field);
       }
-      AddHeld(step,
-              ShowBriefChanges(WithoutPrefix(step, RarestFirst(step, held)), {}, kUnchangedWidth),
+      AddHeld(step, ShowBriefChanges(WithoutPrefix(step, std::move(held)), {}, kUnchangedWidth),
               cells);
       // A handler that throws, or has not synced yet, may have changed more than it has reported.
       if (run_.hides_state && !cells.unchanged.empty()) cells.unchanged.back() += " (as reported)";
@@ -285,6 +290,15 @@ class RowWriter {
     return sorted;
   }
 
+  std::vector<Change> WithUsedFields(std::vector<Change> changes) const {
+    for (Change& change : changes) {
+      for (std::string* json : {&change.before, &change.after}) {
+        if (json->size() > kKeyWidth) *json = used_.Keep(*json);
+      }
+    }
+    return changes;
+  }
+
   std::vector<Change> WithoutPrefix(const RunEvent& step, std::vector<Change> changes) const {
     const auto prefix = prefixes_.find(step.node.value_or(NodeId()));
     for (Change& change : changes)
@@ -300,7 +314,7 @@ class RowWriter {
     });
     const bool has_role = std::ranges::count(changes, "role", &Change::path) > 0;
     if (!step.new_role.empty() && !has_role) cells.state.push_back(step.new_role);
-    Append(ShowBriefChanges(changes, tracked_, scale * kChangesWidth), cells.state);
+    Append(ShowBriefChanges(WithUsedFields(changes), tracked_, scale * kChangesWidth), cells.state);
     if (!step.doubt.empty()) cells.state.push_back(step.doubt);
     // A pure step's changes say what it writes, unless that is where it went wrong.
     if (!step.writes.empty() && (run_.hides_state || step.shows_writes)) {
@@ -311,7 +325,8 @@ class RowWriter {
             std::ranges::count(step.changes, write.after, &Change::after) > 0)
           write = {write.path, "", "(the same)"};
       }
-      std::vector<std::string> writes = ShowBriefChanges(written, tracked_, kFieldsWidth);
+      std::vector<std::string> writes =
+          ShowBriefChanges(WithUsedFields(written), tracked_, kFieldsWidth);
       writes[0].insert(0, "writes ");
       Append(std::move(writes), cells.state);
     }
@@ -328,6 +343,7 @@ class RowWriter {
   const RunEvents& run_;
   const TrackedValues& tracked_;
   std::set<std::string> variables_;  // the paths that change in some node, and their parents
+  UsedFields used_;
   // By role and field: how many steps change it.
   std::map<std::pair<std::string_view, std::string>, std::size_t> frequencies_;
   std::map<NodeId, std::size_t> prefixes_;  // see LengthOfSharedPrefix()

@@ -17,11 +17,10 @@
 namespace stampede::report {
 namespace {
 
-// The rows of a page. Operations, restarts and faults come first, but they leave the other steps
-// some rows, even if the page then grows.
-constexpr std::size_t kRowsOfPage = 32;
-constexpr std::size_t kMinRowsOfSteps = 20;
-constexpr std::size_t kMaxRowsOfContext = 40;
+// Repetitions only fill a page. A run with many kinds of steps gets more rows.
+constexpr std::size_t kRowsOfPage = 26;
+constexpr std::size_t kMaxRows = 46;
+constexpr std::size_t kMaxRowsOfContext = 18;
 constexpr std::size_t kMinRoundsOfLoop = 3;
 constexpr std::size_t kMaxRowsOfLoop = 6;
 constexpr std::size_t kMaxStatesOfLoop = 3;
@@ -44,9 +43,8 @@ std::string KindOf(const RunEvents& run, const RunEvent& event) {
     const bool is_unanswered = !output.key.empty() && output.received == 0;
     if (output.is_lost() || is_unanswered) parts.insert("!");
   }
-  return absl::StrCat(std::string(RoleOf(run, event)), "|", event.type, "|",
-                      event.timing_type == "early" ? "early" : "", "|", event.new_role, "|",
-                      absl::StrJoin(parts, ","),
+  return absl::StrCat(std::string(RoleOf(run, event)), "|", event.type, "|", event.timing_type, "|",
+                      event.new_role, "|", absl::StrJoin(parts, ","),
                       event.request == nullptr ? "" : "|" + KindOf(run, *event.request));
 }
 
@@ -184,7 +182,7 @@ void RankEvents(RunEvents& run, std::uint64_t last_repeat) {
       const std::string poll = IdleKindOf(run, *event);
       const bool says_nothing = (!poll.empty() && !polls.insert(poll).second) ||
                                 (repeats && event->step > last_repeat && event->is_step());
-      rows += event->is_pinned ? 1 : 0;
+      rows += event->is_pinned && event->is_step() ? 1U : 0U;
       if (event->is_pinned) continue;
       event->omitted = Omitted::kLowRank;
       if (!says_nothing) ranked.push_back({repeats, events.size(), event});
@@ -194,17 +192,18 @@ void RankEvents(RunEvents& run, std::uint64_t last_repeat) {
   std::ranges::sort(ranked, [](const Ranked& a, const Ranked& b) {
     return std::tie(a.repeats, a.frequency, b.event) < std::tie(b.repeats, b.frequency, a.event);
   });
-  const auto show = [&ranked](bool of_context, std::size_t most) {
-    std::size_t shown = 0;
-    for (const Ranked& one : ranked) {
-      if (shown == most || IsContext(*one.event) != of_context) continue;
-      one.event->omitted = Omitted::kNo;
-      ++shown;
-    }
-    return shown;
-  };
-  rows += show(/*of_context=*/true, kMaxRowsOfContext);
-  show(/*of_context=*/false, kRowsOfPage - std::min(rows, kRowsOfPage - kMinRowsOfSteps));
+  std::size_t of_context = 0;
+  for (const Ranked& one : ranked) {
+    if (!IsContext(*one.event) || ++of_context > kMaxRowsOfContext) continue;
+    one.event->omitted = Omitted::kNo;
+    ++rows;
+  }
+  for (const Ranked& one : ranked) {
+    if (one.event->omitted == Omitted::kNo || rows >= (one.repeats ? kRowsOfPage : kMaxRows))
+      continue;
+    one.event->omitted = Omitted::kNo;
+    ++rows;
+  }
 }
 
 void RankLines(RunEvents& run) {
