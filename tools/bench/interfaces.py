@@ -70,7 +70,9 @@ INTERFACES = [
         short_and_long(60),
         "stampede new p --language python",
     ),
-    Interface("hunt of Paxos in Python", PYTHON + " {}", short_and_long(40), example("multi-paxos")),
+    Interface(
+        "hunt of Paxos in Python", PYTHON + " {}", short_and_long(40), example("multi-paxos")
+    ),
     Interface(
         "hunt of the Go template",
         GO + " {}",

@@ -553,7 +553,7 @@ stampede.serve(Node, name="t", messages=["Add"], timers=["tick", "backoff"],
 
 
 @pytest.mark.parametrize("patience, backoff", [("5", ""), ("1", "yes")])
-def test_manual_timers_follow_a_longer_timeout_under_automatic_delivery(tmp_path, patience, backoff):
+def test_manual_timers_follow_a_longer_timeout(tmp_path, patience, backoff):
     (tmp_path / "node.py").write_text(TICKS)
     test = SCHEDULE | {"protocol": "t", "network": {}, "version": 3, "flexible": True}
     test |= {"steps": [{"fire": "tick r0"}, {"run": "2ms"}], "ends_exactly": True}
