@@ -94,8 +94,8 @@ testing::AssertionResult NoticesSabotage(const HuntOptions& options = {}) {
 
 template <class P>
 testing::AssertionResult EndsAsExpected(const std::string& path, const std::string& source_file) {
-  return AsAssertion(RunScenarioInTest(&NewProtocolDriver<P>, PathFromTest(path, source_file),
-                                       CurrentTestName()));
+  return AsAssertion(
+      RunScenarioInTest(&NewProtocolDriver<P>, PathFromTest(path, source_file), CurrentTestName()));
 }
 
 class ScenarioTest : public testing::Test {
@@ -110,13 +110,12 @@ class ScenarioTest : public testing::Test {
 template <class P>
 bool RegisterScenarioTests(const std::string& folder, const char* source_file, int line) {
   for (const ScenarioCase& test : ScenariosBelow(PathFromTest(folder, source_file))) {
-    testing::RegisterTest("Scenarios", test.name.c_str(), nullptr, nullptr, source_file, line,
-                          [path = test.path]() -> testing::Test* {
-                            return new ScenarioTest([path] {
-                              return RunScenarioInTest(&NewProtocolDriver<P>, path,
-                                                       CurrentTestName());
-                            });
-                          });
+    testing::RegisterTest(
+        "Scenarios", test.name.c_str(), nullptr, nullptr, source_file, line,
+        [path = test.path]() -> testing::Test* {
+          return new ScenarioTest(
+              [path] { return RunScenarioInTest(&NewProtocolDriver<P>, path, CurrentTestName()); });
+        });
   }
   return true;
 }

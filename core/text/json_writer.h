@@ -17,8 +17,8 @@ namespace stampede::internal {
 // Other readers keep numbers as doubles, so integers beyond this are written as strings.
 inline constexpr std::int64_t kExactInJson = std::int64_t{1} << 53;
 
-// Writes what JsonLine() makes of the tree of WrittenJson(). Traces and reports write every state of a
-// run, and a tree takes ten times as long.
+// Writes what JsonLine() makes of the tree of WrittenJson(). Traces and reports write every state
+// of a run, and a tree takes ten times as long.
 class JsonTextWriter : public ValueWriter {
  public:
   virtual ~JsonTextWriter() = default;
@@ -33,8 +33,12 @@ class JsonTextWriter : public ValueWriter {
 
   void Null() override { Put("null", false); }
   void Bool(bool value) override { Put(value ? "true" : "false", false); }
-  void Signed(std::int64_t value) override { PutNumber(value, value < -kExactInJson || value > kExactInJson); }
-  void Unsigned(std::uint64_t value) override { PutNumber(value, value > std::uint64_t{kExactInJson}); }
+  void Signed(std::int64_t value) override {
+    PutNumber(value, value < -kExactInJson || value > kExactInJson);
+  }
+  void Unsigned(std::uint64_t value) override {
+    PutNumber(value, value > std::uint64_t{kExactInJson});
+  }
   void Double(double value) override;
   void String(std::string_view value) override {
     const auto is_plain = [](char letter) {
@@ -42,7 +46,7 @@ class JsonTextWriter : public ValueWriter {
       return byte >= 0x20 && byte < 0x7F && letter != '"' && letter != '\\';
     };
     std::all_of(value.begin(), value.end(), is_plain) ? Put(value, true) : PutEscaped(value);
-}
+  }
   void Node(NodeId value) override { Put(value.ToString(), true); }
 
   void BeginList() override { Begin("[", ']'); }
