@@ -69,7 +69,7 @@ std::vector<Time> ArrivalsUnder(const FaultState& faults) {
   EventQueue queue;
   queue.Start(1);
   for (int i = 0; i < 20; ++i)
-    network.Send(kFirst, kSecond, 0, {Time(), 0, true, faults, true}, quiet, observer, queue);
+    network.Send(kFirst, kSecond, 0, {Time(), {}, true, faults, true}, quiet, observer, queue);
   std::vector<Time> arrivals;
   for (; !queue.empty(); queue.Pop()) arrivals.push_back(queue.top().at());
   return arrivals;

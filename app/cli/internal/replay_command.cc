@@ -440,7 +440,8 @@ int ReplayRun(const NamedRun& run, const ReplayOptions& options) {
   if (status.ok()) status = recording.CheckShown(made->outcome, source.protocol());
   if (run.seed.has_value() && !made->outcome.violation.has_value())
     std::cout << internal::ShowCaveats(internal::CaveatsOf(*options.chosen->runs));
-  if (!made->is_refused) recording.Show(made->outcome, source);
+  if (!made->is_refused && (status.ok() || !options.rows().is_query()))
+    recording.Show(made->outcome, source);
   std::cout << made->account;
   if (!recording.is_debugged()) RecheckPass(run, options, *made);
   if (run.seed.has_value() && !made->outcome.violation.has_value()) {
