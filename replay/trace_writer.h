@@ -12,6 +12,7 @@
 #include "stampede/core/hash.h"
 #include "stampede/replay/driver/run_spec.h"
 #include "stampede/replay/internal/abridger.h"
+#include "stampede/sim/run_outcome.h"
 #include "stampede/sim/step_view.h"
 
 namespace stampede {

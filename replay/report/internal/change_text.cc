@@ -257,13 +257,15 @@ std::vector<std::string> ShowBriefChanges(const std::vector<Change>& changes,
       ranked.push_back(&change);
   }
   constexpr std::ptrdiff_t kMaxTracked = 4;
-  const auto others = std::ranges::stable_partition(ranked, [&tracked](const Change* change) {
-    return tracked.AreIn(change->before) || tracked.AreIn(change->after);
-  });
+  const auto others =
+      std::stable_partition(ranked.begin(), ranked.end(), [&tracked](const Change* change) {
+        return tracked.AreIn(change->before) || tracked.AreIn(change->after);
+      });
   // One long value would take the room of several short ones.
-  std::ranges::stable_partition(
-      others, [](const Change* change) { return !IsLong(*change) || change->after.empty(); });
-  const std::ptrdiff_t with_value = std::min(others.begin() - ranked.begin(), kMaxTracked);
+  std::stable_partition(others, ranked.end(), [](const Change* change) {
+    return !IsLong(*change) || change->after.empty();
+  });
+  const std::ptrdiff_t with_value = std::min(others - ranked.begin(), kMaxTracked);
   std::vector<std::string> items;
   std::size_t used = 0;
   for (const Change* change : ranked) {

@@ -1,7 +1,7 @@
 // Preloaded into the simulator. At each turn that it gives to a guest, and at each read of the real
 // clock, this writes to the file $OBSERVED whether rdtsc would fault. Tests define the macros
 // AT_START and AT_TURN.
-#define _GNU_SOURCE
+#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier): glibc asks for it
 #include <cpuid.h>
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -15,6 +15,11 @@
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
+
+#ifndef AT_START
+#define AT_START
+#define AT_TURN
+#endif
 
 static int observed = -1;
 static sigset_t only_segv;
