@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "stampede/core/calls/object_store.h"
+#include "stampede/core/keyed_random.h"
 #include "stampede/harness/protocol.h"
 #include "stampede/replay/driver/new_protocol_driver.h"
 

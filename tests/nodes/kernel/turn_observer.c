@@ -41,7 +41,9 @@ void StartThread(void) {
 }
 
 __attribute__((constructor)) static void Start(void) {
-  observed = open(getenv("OBSERVED"), O_WRONLY | O_APPEND | O_CREAT, 0600);
+  const char* const path = getenv("OBSERVED");
+  if (path == NULL) abort();
+  observed = open(path, O_WRONLY | O_APPEND | O_CREAT, 0600);
   sigaddset(&only_segv, SIGSEGV);
   AT_START;
 }
