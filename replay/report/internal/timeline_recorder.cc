@@ -245,7 +245,7 @@ void TimelineRecorder::AddStep(const StepView& view, const Arrival& arrival) {
   SetOutputs(view, event);
   SetChanges(view, event);
   if (!choice_.follow.empty()) FindValue(view, event);
-  event.is_pinned = view.crashed;
+  event.shows_writes = view.crashed;
   event.is_routine |= is_first && !HasEffect(view, EffectKind::kSend);
   all_.events.push_back(std::move(event));
 }

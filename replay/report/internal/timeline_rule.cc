@@ -18,9 +18,9 @@ namespace stampede::report {
 namespace {
 
 // Repetitions only fill a page. A run with many kinds of steps gets more rows.
-constexpr std::size_t kRowsOfPage = 26;
-constexpr std::size_t kMaxRows = 46;
-constexpr std::size_t kMaxRowsOfContext = 18;
+constexpr std::size_t kRowsOfPage = 24;
+constexpr std::size_t kMaxRows = 32;
+constexpr std::size_t kMaxRowsOfContext = 12;
 constexpr std::size_t kMinRoundsOfLoop = 3;
 constexpr std::size_t kMaxRowsOfLoop = 6;
 constexpr std::size_t kMaxStatesOfLoop = 3;

@@ -34,14 +34,13 @@ void PadTo(std::size_t column, std::string& line) {
   line.append(column - std::min(column, LettersIn(line)), ' ');
 }
 
-// Joins `items` after `label`. It breaks lines between them, and indents all but the first.
-std::vector<std::string> Wrapped(const std::vector<std::string>& items, const char* label,
-                                 const char* comma, std::size_t width) {
+// Joins `items`. It breaks lines between them, and indents all but the first.
+std::vector<std::string> Wrapped(const std::vector<std::string>& items, std::size_t width) {
   std::vector<std::string> lines;
   for (const std::string& item : items) {
-    const std::string text = EscapeControls(item) + (&item == &items.back() ? "" : comma);
+    const std::string text = EscapeControls(item);
     if (lines.empty()) {
-      lines.push_back(label + text);
+      lines.push_back(text);
     } else if (LettersIn(lines.back()) + 1 + LettersIn(text) > width) {
       lines.push_back("  " + text);
     } else {
@@ -51,28 +50,34 @@ std::vector<std::string> Wrapped(const std::vector<std::string>& items, const ch
   return lines;
 }
 
-// Splits the items that are wider than a line at their commas, which Wrapped() puts back.
-std::vector<std::string> Pieces(const std::vector<std::string>& items, std::size_t width) {
+// As Wrapped() with commas. An item that is wider than a line is broken at its own commas, and
+// then at spaces.
+std::vector<std::string> WrappedState(const std::vector<std::string>& items, const char* label,
+                                      std::size_t width) {
   std::vector<std::string> pieces;
-  for (const std::string& item : items) {
-    if (LettersIn(item) + 3 <= width) {
-      pieces.push_back(item);
-      continue;
+  for (const std::string& item : items)
+    pieces.push_back(item + (&item == &items.back() ? "" : ","));
+  if (!pieces.empty()) pieces[0].insert(0, label);
+  for (const absl::string_view separator : {", ", " "}) {
+    for (const std::string& piece : std::exchange(pieces, {})) {
+      std::vector<std::string> parts = {piece};
+      if (LettersIn(piece) + 2 > width) parts = absl::StrSplit(piece, separator);
+      for (const std::string& part : parts)
+        pieces.push_back(part + (separator == ", " && &part != &parts.back() ? "," : ""));
     }
-    for (const absl::string_view piece : absl::StrSplit(item, ", ")) pieces.emplace_back(piece);
   }
-  return pieces;
+  return Wrapped(pieces, width);
 }
 
 // Keeps what a step sends in one line, unless that takes another.
 std::vector<std::string> WrappedEvent(const std::string& event, std::size_t width) {
-  std::vector<std::string> lines = Wrapped(absl::StrSplit(event, ' '), "", "", width);
+  std::vector<std::string> lines = Wrapped(absl::StrSplit(event, ' '), width);
   const std::size_t arrow = event.rfind(" -> ");
   if (lines.size() < 2 || arrow == std::string::npos || LettersIn(event.substr(arrow)) >= width)
     return lines;
   std::vector<std::string> words = absl::StrSplit(event.substr(0, arrow), ' ');
   words.push_back(event.substr(arrow + 1));
-  std::vector<std::string> whole = Wrapped(words, "", "", width);
+  std::vector<std::string> whole = Wrapped(words, width);
   return whole.size() <= lines.size() ? whole : lines;
 }
 
@@ -128,8 +133,8 @@ class Table {
       const Row& row, std::size_t event_width) const {
     const Cells& cells = CellsOf(row);
     const std::size_t width = room() - event_width - 2;
-    std::vector<std::string> state = Wrapped(Pieces(cells.state, width), "", ",", width);
-    for (std::string& line : Wrapped(Pieces(cells.unchanged, width), "unchanged: ", ",", width))
+    std::vector<std::string> state = WrappedState(cells.state, "", width);
+    for (std::string& line : WrappedState(cells.unchanged, "unchanged: ", width))
       state.push_back(std::move(line));
     // What a program has printed stays in one line, so that grep finds it.
     if (state.empty() && (whole_ || row.kind == RowKind::kOutput))
@@ -147,7 +152,7 @@ class Table {
       for (std::size_t i = 0; i < rows.size(); i += 1 + rows.size() / kMaxSamples) {
         const auto [events, state] = Columns(rows[i], width);
         cost += std::max(events.size(), state.size());
-        // An item is never broken. If it is too long, the terminal gives it another line.
+        // A word is never broken. If it is too long, the terminal gives it another line.
         for (const std::string& line : state) cost += width + 2 + LettersIn(line) > room() ? 2U : 0;
       }
       if (cost <= best.first) best = {cost, width};
