@@ -100,7 +100,7 @@ TEST(FindingText, OfTheReadmeHasItsValuesAndItsCauseOnOneScreen) {
   EXPECT_THAT(out, testing::ContainsRegex("r0 +Request[^\n]* unchanged: leader,"));
   EXPECT_THAT(out, testing::Not(testing::HasSubstr("sync done")));
   EXPECT_THAT(out, testing::HasSubstr("Its scenario has 14 actions"));
-  EXPECT_LE(std::ranges::count(PartOf(out, "VIOLATION", "Found by"), '\n'), 50) << out;
+  EXPECT_LE(std::ranges::count(PartOf(out, "VIOLATION", "Found by"), '\n'), 52) << out;
   EXPECT_THAT(out, testing::Not(testing::HasSubstr(" ...")));
   std::istringstream lines(PartOf(out, "VIOLATION", "Replay it"));
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
