@@ -87,8 +87,9 @@ bool IsLanguage(std::string_view kind) {
 constexpr std::array<ProjectKind, 2> kLibraryKinds = {{
     {"library-c", "a library in C", "sends-early"},
     // With a shared CARGO_TARGET_DIR, the baseline would replace this build.
-    {"library-rust", "a library in Rust", "sends-early", "git cargo",
-     "cargo build --target-dir target", "cargo run -q --target-dir target --"},
+    {"library-rust", "a library in Rust", "sends-early", "git", "cargo build --target-dir target",
+     "cargo run -q --target-dir target --", "1000",
+     "rust:bookworm  # its rustup follows your rust-toolchain.toml"},
 }};
 bool IsLibrary(std::string_view kind) {
   return std::ranges::count(kLibraryKinds, kind, &ProjectKind::name) > 0;
@@ -110,8 +111,10 @@ std::vector<ProjectTemplate> FilesOf(std::string_view kind) {
   }
   return files;
 }
-bool IsCode(std::string_view path) {
-  return path.ends_with(".h") || path.ends_with(".cc") || path.ends_with(".py");
+// Only such a file can have a name that clashes with the project's type.
+bool IsCodeWithType(const ProjectTemplate& file) {
+  return (file.path.ends_with(".h") || file.path.ends_with(".cc") || file.path.ends_with(".py")) &&
+         file.text.find("ProtocolName") != std::string_view::npos;
 }
 
 absl::StatusOr<ProjectKind> KindNamed(std::string_view name) {
@@ -292,8 +295,9 @@ std::span<const ProjectKind> ProjectLanguages() {
   static constexpr ProjectKind kLanguages[] = {
       {"python", "a primary and its backups", "answers-before-sync", "git python3", "true",
        "stampede --node 'python3 node.py'", "300"},
-      {"go", "a primary and its backups", "answers-before-sync", "git golang-go",
-       "go build -o protocol_name .", "stampede --node ./protocol_name", "300"},
+      {"go", "a primary and its backups", "answers-before-sync", "git",
+       "go build -o protocol_name .", "stampede --node ./protocol_name", "300",
+       "{image: 'golang:bookworm', env: {GOTOOLCHAIN: auto}}  # auto follows your go.mod"},
       {"binary", "an unmodified server, with its client", "", "git redis-server python3-redis",
        "true", "stampede --cluster cluster.json", "30"},
   };
@@ -330,7 +334,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
   if (!kind.ok()) return kind.status();
   const std::vector<ProjectTemplate> files = FilesOf(kind->name);
   for (const ProjectTemplate& file : files) {
-    if (!IsCode(file.path) || !HasWord(file, names->type)) continue;
+    if (!IsCodeWithType(file) || !HasWord(file, names->type)) continue;
     return absl::InvalidArgumentError("a project of this kind cannot be called '" + name + "': " +
                                       names->type + " is already used in the generated code");
   }
@@ -345,6 +349,7 @@ absl::StatusOr<NewProject> WriteNewProject(const std::string& parent, const std:
         Replaced(text, {{"project-packages", std::string(kind->packages)},
                         {"project-build", std::string(kind->build)},
                         {"project-command", std::string(kind->command)},
+                        {"project-container", std::string(kind->container)},
                         {"project-runs", std::string(kind->runs)},
                         {"stampede-version", std::string(StampedeVersion())}});
     return Replaced(with_job, {{"ProtocolName", names->type},

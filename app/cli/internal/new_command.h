@@ -2,8 +2,9 @@
 //
 // A template is a real source file with these placeholders: ProtocolName for the protocol's type;
 // protocol_name and PROTOCOL_NAME for files, targets and include guards; planted-defect for the
-// name of the planted defect; project-packages, project-build, project-command and project-runs for
-// those members of ProjectKind; stampede-version for the version of this command.
+// name of the planted defect; project-packages, project-build, project-command, project-runs and
+// project-container for those members of ProjectKind; stampede-version for the version of this
+// command.
 #ifndef STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 #define STAMPEDE_CLI_INTERNAL_NEW_COMMAND_H_
 
@@ -25,6 +26,8 @@ struct ProjectKind {
   std::string_view build = "cmake -B build && cmake --build build -j 2 --target protocol_name";
   std::string_view command = "build/protocol_name";
   std::string_view runs = "1000";
+  // Always based on Debian 12, whose own Go and Rust are too old for most libraries.
+  std::string_view container = "debian:12";
 };
 std::span<const ProjectKind> ProjectKinds();
 // The projects in other languages than C++, one for each. Of the common files they have only

@@ -12,14 +12,14 @@ permissions:
 
 env:
   DEBIAN_FRONTEND: noninteractive
-  # If the project is in a subdirectory, name it here, and move .github to the repository's root.
+  # If the project is in a subdirectory, name it in each workflow, and move .github to the repository's root.
   PROJECT: .
 
 jobs:
   baseline:
     if: github.event_name == 'pull_request' || github.ref_name == github.event.repository.default_branch
     runs-on: ubuntu-latest
-    container: debian:12
+    container: project-container
     steps:
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates project-packages
       - uses: actions/checkout@v6
