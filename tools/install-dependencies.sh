@@ -27,7 +27,7 @@ nodes=(beanstalkd clang libclang-rt-dev delve etcd-server git golang-go golang-e
        golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev
        e2fsprogs libsqlite3-dev mypy nats-server nginx-light openssl procps
        python3-coverage python3-jsonschema python3-pysyncobj python3-pytest python3-pytest-xdist python3-redis
-       python3-venv redis-server "${rust[@]}" "${wheel[@]}")
+       python3-venv python3-yaml redis-server "${rust[@]}" "${wheel[@]}")
 servers=(galera-4 lsof mariadb-server python3-kazoo python3-pika python3-pymongo python3-pymysql rabbitmq-server rsync
          zookeeper)
 browser=(python3 chromium fonts-dejavu-core)

@@ -54,6 +54,7 @@ jobs:
     env:
       STAMPEDE_SHARD: ${{ matrix.shard }}
       STAMPEDE_SHARDS: ${{ strategy.job-total }}
+      OUT: shards/${{ matrix.shard }}
     steps:
       - uses: actions/download-artifact@v8
         with:
@@ -70,19 +71,19 @@ jobs:
       # A violation does not fail this job: the merge reports those of all shards.
       - name: Hunt
         run: >
-          mkdir -p out corpus &&
+          mkdir -p "$OUT" corpus &&
           stampede hunt "$PROTOCOL" --seed "$GITHUB_RUN_NUMBER" --runs "$RUNS" --for 100m
-          --shard-from-env --jobs "$(nproc)" --out out/hunt --corpus corpus
-          --exit-zero --format junit >out/junit.xml
+          --shard-from-env --jobs "$(nproc)" --out "$OUT/hunt" --corpus corpus
+          --exit-zero --format junit >"$OUT/junit.xml"
       - name: Put what is new in the corpus beside the findings
         if: ${{ !cancelled() }}
-        run: cp -r corpus out/corpus
+        run: cp -r corpus "$OUT/corpus"
       # Also when the hunt has met its time limit (--for): what was done until then counts.
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: out
+          path: shards
 
   merge:
     needs: hunt
@@ -101,6 +102,8 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
+          # Without this, each artifact gets a directory only if there are several.
+          merge-multiple: true
           path: shards
       - name: Unite what the shards have added to the corpus
         run: |

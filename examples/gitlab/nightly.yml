@@ -1,15 +1,17 @@
 # A hunt every night, cut into shards that run beside each other: for scheduled pipelines, included
 # in .gitlab-ci.yml or in its place. Each night has another hunt seed; what earlier nights have found
 # is tried first. Runners of several machines need a cache that they share.
-stages: [build, hunt, merge]
-
-variables:
-  DEBIAN_FRONTEND: noninteractive
-  PROTOCOL: vsr
-  RUNS: "20000000"
-
-.nightly:
+#
+# The jobs are in the default stage, `test`. If you list your own `stages`, include that one. If you
+# have `workflow: rules`, they must allow `$CI_PIPELINE_SOURCE == "schedule"`.
+.stampede-nightly:
   image: debian:12
+  inherit:
+    default: [tags]  # not your before_script or services
+  variables:
+    DEBIAN_FRONTEND: noninteractive
+    PROTOCOL: vsr
+    RUNS: "20000000"
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   # When the runner has failed, and not the job.
@@ -17,9 +19,9 @@ variables:
     max: 2
     when: runner_system_failure
 
-build:
-  extends: .nightly
-  stage: build
+stampede-build:
+  extends: .stampede-nightly
+  needs: []
   script:
     - apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git make
     # For a protocol of your own, build its program here instead: it takes the same commands.
@@ -29,21 +31,21 @@ build:
     paths: [installed/bin/stampede, packages.txt]
     expire_in: 1 week
 
-.with-the-command:
-  extends: .nightly
+.stampede-with-command:
+  extends: .stampede-nightly
   before_script:
     - apt-get update -qq && xargs -a packages.txt apt-get install -y -qq --no-install-recommends
     - export PATH="$CI_PROJECT_DIR/installed/bin:$PATH"
 
-hunt:
-  extends: .with-the-command
-  stage: hunt
-  # GitLab numbers the shards.
+stampede-hunt:
+  extends: .stampede-with-command
+  needs: [stampede-build]
+  # GitLab numbers the shards. The merge needs each, and by default a job can need at most 50 jobs.
   parallel: 8
   # GitLab uploads no artifacts of a job that meets its time limit, so the hunt ends before (--for).
   timeout: 2h
   cache:
-    key: corpus
+    key: stampede-corpus
     paths: [corpus]
     policy: pull
   script:
@@ -63,15 +65,15 @@ hunt:
     reports:
       junit: shards/*/junit.xml
 
-merge:
-  extends: .with-the-command
-  stage: merge
+stampede-merge:
+  extends: .stampede-with-command
+  needs: [stampede-build, stampede-hunt]
   # Also when some shards have failed: what they did counts.
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
       when: always
   cache:
-    key: corpus
+    key: stampede-corpus
     paths: [corpus]
     # A night that has found something fails, and has most to add.
     when: always
