@@ -16,7 +16,8 @@
 namespace stampede {
 namespace {
 
-// Rejects anything but digits. CLI11 alone would read -3 as 2^64 - 3.
+// Accepts only decimal digits, and removes leading zeros. CLI11 alone would read -3 as 2^64 - 3,
+// and 010 as 8.
 const CLI::Validator& WholeNumber() {
   static const CLI::Validator validator(
       [](std::string& text) -> std::string {
@@ -24,9 +25,10 @@ const CLI::Validator& WholeNumber() {
             !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
         if (!whole) return "'" + text + "' is not a whole number";
         std::uint64_t number = 0;
-        return internal::ParseNumber(text, number)
-                   ? ""
-                   : "'" + text + "' is too large: it must be below 2^64";
+        if (!internal::ParseNumber(text, number))
+          return "'" + text + "' is too large: it must be below 2^64";
+        text = std::to_string(number);
+        return "";
       },
       "");
   return validator;
@@ -35,12 +37,7 @@ const CLI::Validator& WholeNumber() {
 // Replaces a commit hash with the value of its first 16 hex digits. A decimal number that fits in
 // 64 bits stays a number. Returns an error message, or "".
 std::string CommitHashToNumber(std::string& text) {
-  std::uint64_t number = 0;
-  if (internal::ParseNumber(text, number)) {
-    // CLI11 takes a leading 0 for octal, and would reject a short hash such as 0123489.
-    if (text.find_first_of("89") != std::string::npos) text = std::to_string(number);
-    return "";
-  }
+  if (internal::ParseNumber<std::uint64_t>(text).has_value()) return "";
   if (text.size() < 7 || text.size() > 64 ||
       text.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
     return "'" + text + "' is not a whole number or a commit hash (7 to 64 hex digits)";
@@ -203,12 +200,12 @@ SubcommandOption Subcommand::Add(const std::string& names, std::vector<std::stri
 SubcommandOption Subcommand::Add(const std::string& names, std::uint64_t& value,
                                  std::string_view help) {
   return Grouped(app_->add_option(names, value, std::string(help))
-                     ->check(WholeNumber())
+                     ->transform(WholeNumber())
                      ->capture_default_str());
 }
 SubcommandOption Subcommand::Add(const std::string& names, std::optional<std::uint64_t>& value,
                                  std::string_view help) {
-  return Grouped(app_->add_option(names, value, std::string(help))->check(WholeNumber()));
+  return Grouped(app_->add_option(names, value, std::string(help))->transform(WholeNumber()));
 }
 void Subcommand::AddFlag(const std::string& names, bool& value, std::string_view help) {
   Grouped(app_->add_flag(names, value, std::string(help)));
