@@ -191,11 +191,11 @@ TEST(Pipes, AreReadAsFilesAre) {
 }
 
 TEST(Terminal, ControlCharactersAreShown) {
-  EXPECT_EQ(Printable("a\x1b[31mb\x07\x7f\tc\n", false), "a\\x1b[31mb\\x07\\x7f\tc\n");
+  EXPECT_EQ(Printable("a\x1b[31mb\x07\x7f\tc\n", false), "a\\x1b[31mb\\x07\\u007f\tc\n");
   EXPECT_EQ(Printable("\xc2\x9b"
                       "31m \xc3\xa4",
                       false),
-            "\\x9b31m \xc3\xa4");
+            "\\u009b31m \xc3\xa4");
   EXPECT_EQ(Printable("\x1b[31mred\x1b[0m \x1b]0;title", true), "\x1b[31mred\x1b[0m \\x1b]0;title");
   const std::string file = NewFolder() + "/title.json";
   std::ofstream(file) << R"({"protocol": "vsr", "title": "\u001b[31mred", "steps": [{"run": "1ms"}],

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <functional>
@@ -170,7 +169,7 @@ int Dispatch(int argc, const char* const* argv, const ProtocolRegistry& protocol
                                others,
                                std::move(nodes.sources)};
   Commands commands(context, others.size() > 1 ? others[1] : "");
-  if (const char* level = std::getenv("STAMPEDE_LOG")) commands.level = level;
+  if (const char* level = EnvironmentVariable("STAMPEDE_LOG")) commands.level = level;
   if (!of_maelstrom.command.empty()) of_maelstrom.GiveBack(to_parse = others);
   std::vector<const char*> words(to_parse.size());
   std::ranges::transform(to_parse, words.begin(), &std::string::c_str);
@@ -209,7 +208,7 @@ int CheckOwn(int argc, const char* const* argv, const OwnType& type) {
   Subcommand whole_program = arguments.shared();
   const CommandWork check = CheckCommand(whole_program, context);
   std::string level = "info";
-  if (const char* set = std::getenv("STAMPEDE_LOG")) level = set;
+  if (const char* set = EnvironmentVariable("STAMPEDE_LOG")) level = set;
   AddLogOption(arguments, level);
   const auto refused =
       Parse(argc, argv, arguments, level, program, "`" + program.Typed("--help") + "` lists");

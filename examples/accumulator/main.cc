@@ -109,7 +109,7 @@ class Host {
 int main() {
   spdlog::set_pattern("%v");
   const char* wish = std::getenv("STAMPEDE_LOG");
-  const std::string level = wish != nullptr ? wish : "info";
+  const std::string level = wish != nullptr && *wish != '\0' ? wish : "info";
   if (level != "off" && spdlog::level::from_str(level) == spdlog::level::off) {
     spdlog::error("STAMPEDE_LOG is trace, debug, info, warn, error or off, not {}", level);
     return 2;

@@ -19,7 +19,7 @@ def _command() -> str | None:
     import pathlib  # nodes are spared these imports, and that of subprocess
     import shutil
 
-    if "STAMPEDE" in os.environ:
+    if os.environ.get("STAMPEDE"):
         return shutil.which(os.environ["STAMPEDE"])
     for prefix in pathlib.Path(__file__).parents[:5]:
         command = prefix / "bin/stampede"

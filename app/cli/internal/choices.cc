@@ -575,9 +575,8 @@ absl::StatusOr<std::optional<Shard>> ShardOptions::Parse() const {
   if (!shard_.empty() && from_environment_) {
     return absl::InvalidArgumentError("--shard and --shard-from-env cannot be combined");
   }
-  const auto shard = from_environment_
-                         ? ShardFromEnvironment([](const char* name) { return std::getenv(name); })
-                         : ParseShard(shard_);
+  const auto shard =
+      from_environment_ ? ShardFromEnvironment(EnvironmentVariable) : ParseShard(shard_);
   if (!shard.ok()) return shard.status();
   return std::optional<Shard>(*shard);
 }

@@ -42,11 +42,10 @@ Obeyed ObeyedAtStart(std::string_view text) {
   const auto byte = [text](std::size_t i) {
     return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u;
   };
-  if ((byte(0) < 0x20 && text[0] != '\n' && text[0] != '\t') || byte(0) == 0x7F) {
-    return {1, Hex("\\x%02x", byte(0))};
-  }
+  if (byte(0) < 0x20 && text[0] != '\n' && text[0] != '\t') return {1, Hex("\\x%02x", byte(0))};
+  if (byte(0) == 0x7F) return {1, "\\u007f"};
   // The C1 control characters (U+0080 to U+009F), which some terminals interpret.
-  if (byte(0) == 0xC2 && byte(1) >= 0x80 && byte(1) < 0xA0) return {2, Hex("\\x%02x", byte(1))};
+  if (byte(0) == 0xC2 && byte(1) >= 0x80 && byte(1) < 0xA0) return {2, Hex("\\u%04x", byte(1))};
   if (byte(0) == 0xD8 && byte(1) == 0x9C) return {2, "\\u061c"};
   if (byte(0) != 0xE2 || (byte(1) != 0x80 && byte(1) != 0x81)) return {};
   const unsigned code = 0x2000 + (byte(1) - 0x80) * 0x40 + (byte(2) - 0x80);
@@ -121,9 +120,13 @@ std::optional<absl::StatusOr<std::uint64_t>> ParseRunSeed(std::string_view text)
                                     " is not a run seed: run seeds are below 2^64");
 }
 
+const char* EnvironmentVariable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr || *value == '\0' ? nullptr : value;
+}
+
 bool ColorsAreOff() {
-  const char* off = std::getenv("NO_COLOR");
-  return off != nullptr && *off != '\0';
+  return EnvironmentVariable("NO_COLOR") != nullptr;
 }
 
 bool IsTerminal(int file_descriptor) {

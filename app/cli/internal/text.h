@@ -37,6 +37,10 @@ absl::StatusOr<RunRange> ParseRange(std::string_view text);
 // too large.
 std::optional<absl::StatusOr<std::uint64_t>> ParseRunSeed(std::string_view text);
 
+// The value of an environment variable, or null. An empty one counts as unset, because CI systems
+// set a variable that has no value to "".
+const char* EnvironmentVariable(const char* name);
+
 // Whether NO_COLOR is set and not empty (https://no-color.org).
 bool ColorsAreOff();
 bool IsTerminal(int file_descriptor);
@@ -104,7 +108,8 @@ class Program {
 
 // Escapes text for a terminal. Control characters other than tabs and line breaks, and marks that
 // change the writing direction, become "\x1b" or "\u202e". If `styled`, the escape sequences of our
-// own styles (StyleOfOutput) are kept.
+// own styles (StyleOfOutput) are kept. JSON keeps its meaning, because each such character that it
+// may contain gets the second form.
 std::string Printable(std::string_view text, bool styled);
 // Like Printable(), but on one line, so that a title with line breaks cannot fake our own output.
 std::string OneLine(std::string_view text);

@@ -41,6 +41,13 @@ bool IsXml(char32_t code) {
   return code != 0x7F && code != 0xFFFE && code != 0xFFFF;
 }
 
+// Controls, and marks for line breaks and the writing direction. Standard output would spell these
+// out for a terminal, which XML cannot read back.
+bool NeedsReference(char32_t code) {
+  return (code >= 0x80 && code < 0xA0) || code == 0x61C || code == 0x200E || code == 0x200F ||
+         (code >= 0x2028 && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
+}
+
 }  // namespace
 
 std::string XmlText(std::string_view text) {
@@ -54,7 +61,11 @@ std::string XmlText(std::string_view text) {
       case '&': escaped += "&amp;"; break;
       case '"': escaped += "&quot;"; break;
       default:
-        escaped += letter.size > 0 && IsXml(letter.code) ? text.substr(0, size) : kReplacement;
+        if (NeedsReference(letter.code)) {
+          escaped += "&#" + std::to_string(std::uint32_t{letter.code}) + ";";
+        } else {
+          escaped += letter.size > 0 && IsXml(letter.code) ? text.substr(0, size) : kReplacement;
+        }
     }
     text.remove_prefix(size);
   }
