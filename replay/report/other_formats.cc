@@ -22,11 +22,17 @@ Json Event(const char* phase, std::string name, std::int64_t time, std::int64_t 
   return {{"ph", phase}, {"name", std::move(name)}, {"ts", time}, {"pid", 1}, {"tid", track}};
 }
 
-// Mermaid ends a statement at ';' and reads '#' as the start of a character code.
+// Mermaid ends a statement at ';' and reads '#' as the start of a character code. It also looks
+// within a text for HTML, %%{directives}%%, $$formulas$$, "wrap:" and "style...:".
 std::string Escaped(std::string_view text) {
-  return absl::StrReplaceAll(
-      internal::WithoutControls(std::string(text)),
-      {{"#", "#35;"}, {";", "#59;"}, {"<", "#lt;"}, {">", "#gt;"}, {"\"", "#quot;"}});
+  return absl::StrReplaceAll(internal::WithoutControls(std::string(text)), {{"#", "#35;"},
+                                                                            {";", "#59;"},
+                                                                            {"<", "#lt;"},
+                                                                            {">", "#gt;"},
+                                                                            {"\"", "#quot;"},
+                                                                            {"%", "#37;"},
+                                                                            {"$", "#36;"},
+                                                                            {":", "#58;"}});
 }
 
 std::string NoteOver(const std::string& nodes, std::string_view text) {
@@ -59,12 +65,17 @@ std::string PerfettoTrace(const RecordedRun& run) {
     name_track(static_cast<std::int64_t>(i) + 1, run.NameOf(run.NodeAt(i)));
   }
 
-  // A node's steps of the same time are placed side by side.
+  // A node's steps of the same time are placed side by side. A step also begins after the one that
+  // sent its message, because Perfetto drops a flow that ends before it starts.
   std::vector<std::int64_t> next(run.nodes() + 1, -1);
-  std::vector<std::int64_t> begin(run.steps.size() + 1, 0);
+  std::vector<std::int64_t> begin(run.steps.size() + 1, -1);
   for (std::size_t i = 0; i < run.steps.size(); ++i) {
     std::int64_t& free = next[run.IndexOf(run.steps[i].node)];
     begin[i + 1] = std::max(free, run.steps[i].at.microseconds());
+    if (const std::ptrdiff_t message = run.steps[i].message; message >= 0) {
+      const std::uint64_t sender = run.messages[static_cast<std::size_t>(message)].sent_in;
+      begin[i + 1] = std::max(begin[i + 1], begin[sender] + 1);
+    }
     free = begin[i + 1] + 1;
   }
   std::vector<std::int64_t> until(run.nodes(), INT64_MAX);
@@ -95,7 +106,8 @@ std::string PerfettoTrace(const RecordedRun& run) {
     if (message.sent_in == 0) continue;
     if (message.received == 0) {
       Json event = Event("i", name + (message.lost() ? " is lost" : " does not arrive"),
-                         message.left.microseconds(), track(message.name.from));
+                         std::max(message.left.microseconds(), begin[message.sent_in]),
+                         track(message.name.from));
       event["s"] = "t";
       add(event);
       continue;
@@ -133,8 +145,8 @@ std::string PerfettoTrace(const RecordedRun& run) {
   }
   if (run.outcome.violation.has_value()) {
     const Violation& violation = *run.outcome.violation;
-    Json event = Event("i", "VIOLATION " + violation.invariant, violation.at.microseconds(),
-                       track(violation.node));
+    Json event = Event("i", "VIOLATION " + violation.invariant,
+                       std::max(violation.at.microseconds(), begin.back()), track(violation.node));
     event["s"] = "g";
     event["args"] = {{"summary", violation.summary}};
     add(event);
