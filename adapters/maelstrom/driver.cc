@@ -83,9 +83,9 @@ std::unique_ptr<ProtocolDriver> DriverWith(const std::set<std::string>& types) {
       .knobs = {},
       .operation_kinds =
           std::span(kTransactions).first(HasTransactions(plan.workload.kind) ? 1 : 0),
-      .has_clients = true,
+      .has_clients = TheOptions().has_clients,
       .has_files = true,
-      .draws_operations = true,
+      .draws_operations = TheOptions().has_clients,
       .faults = &plan.faults,
       .has_harness = true,
       .has_wall_clock = true,

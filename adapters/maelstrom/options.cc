@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <iomanip>
+#include <sstream>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -103,14 +105,14 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   }
   const auto span = [](double seconds) { return Duration(std::llround(seconds * 1e6)); };
   const double length = numbers.Get("--time-limit", 60, 1, 3'000, "seconds, without a unit,");
-  const double rate = numbers.Get("--rate", 5, 0.01, 100'000, "requests per second");
+  const double rate = numbers.Get("--rate", 5, 0, 100'000, "requests per second");
   const double phase = numbers.Get("--nemesis-interval", 10, 0.1, 3'000, "seconds");
   Load load;
   load.times.begins = Seconds(1);  // the nodes have started
   load.times.ends = load.times.begins + span(length);
   load.times.heals =
       load.times.ends + (HasFinalReads(workload) ? Maelstrom::kRestAfterLoad : Duration());
-  load.interval = span(1 / rate);
+  load.interval = span(1 / std::max(rate, 1e-6));
   load.latency = span(numbers.Get("--latency", 0, 0, 10'000, "milliseconds") / 1'000);
   if (std::ranges::count(ListIn(given.at("--nemesis")), "partition") > 0) load.phase = span(phase);
   if (const auto name = given.find("--latency-dist"); name != given.end()) {
@@ -121,6 +123,9 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   if (length * rate > 1e6)
     return absl::InvalidArgumentError(
         "--rate and --time-limit: a run can have at most a million requests");
+  // Maelstrom's guide uses this for nodes that cannot serve requests yet, so no run may send any.
+  options.has_clients = rate > 0;
+  if (!options.has_clients) return numbers.status;
   for (const char* const name :
        {"--time-limit", "--rate", "--latency", "--latency-dist", "--nemesis-interval"}) {
     if (given.contains(name) || options.availability.value_or(1) < 1) options.load = load;
@@ -128,30 +133,48 @@ absl::Status ReadLoad(const std::map<std::string, std::string>& given,
   return numbers.status;
 }
 
-// Nodes start in a folder of their own, so each word that names a file becomes an absolute path.
+struct Word {
+  std::string text;
+  bool is_quoted = false;
+};
+
+std::vector<Word> SplitCommand(const std::string& command) {
+  std::error_code error;
+  if (fs::is_regular_file(command, error)) return {{command}};
+  std::vector<Word> words;
+  for (std::istringstream in(command); in.good() && (in >> std::ws).good();) {
+    words.push_back({"", in.peek() == '"'});
+    in >> std::quoted(words.back().text);
+  }
+  return words;
+}
+
+// Nodes start in a folder of their own, so each word that names a file becomes an absolute path,
+// unless it is in double quotes.
 // The project is the current folder if the first such file is below it, or else that file's folder.
 // An interpreter that nodes can read anyway does not count for that.
 Words CommandOf(const std::string& command, fs::path& project, const Words& paths) {
   std::error_code error;
-  Words words = {command};
-  if (!fs::is_regular_file(command, error)) words = absl::StrSplit(command, ' ', absl::SkipEmpty());
+  const std::vector<Word> typed = SplitCommand(command);
+  Words words;
   const auto lies_in = [](const fs::path& file, const fs::path& folder) {
     return file.string().starts_with(folder.string() + "/");
   };
   const fs::path here = fs::current_path(error);
-  for (std::string& word : words) {
-    if (!fs::is_regular_file(word, error)) continue;
+  for (const Word& one : typed) {
+    std::string& word = words.emplace_back(one.text);
+    if (one.is_quoted || !fs::is_regular_file(word, error)) continue;
     // Python finds its packages by the path of the link that started it.
     if (const fs::path link = (here / word).lexically_normal();
         binaries::IsInterpreter(link.filename()) && link.parent_path().filename() == "bin" &&
-        &word != &words.back()) {
+        &one != &typed.back()) {
       word = link;
       continue;
     }
     const fs::path file = fs::canonical(word, error);
     word = file;
     const bool is_listed =
-        &word != &words.back() && std::ranges::any_of(paths, [&](const std::string& path) {
+        &one != &typed.back() && std::ranges::any_of(paths, [&](const std::string& path) {
           return file == path || lies_in(file, kernel::Normalized(path));
         });
     if ((is_listed || lies_in(file, "/usr")) && !lies_in(file, here)) continue;

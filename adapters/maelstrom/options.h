@@ -28,6 +28,7 @@ struct Options {
   std::vector<std::string> message_types;
   std::optional<Load> load = {};
   std::optional<double> availability = {};  // 1: total
+  bool has_clients = true;                  // false with --rate 0
 };
 
 // Those of this process.

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "stampede/cli/internal/commands.h"
+#include "stampede/core/text/message_text.h"
 #include "stampede/core/text/number_text.h"
 
 namespace stampede {
@@ -45,7 +46,9 @@ constexpr OptionOfMaelstrom kNodeList = {
 
 // `hunt` has these too, with units.
 constexpr OptionOfMaelstrom kWithoutUnits[] = {
-    {"--rate", "Requests per second in the first run, across all clients. Default: 5"},
+    {"--rate",
+     "Requests per second in the first run, across all clients. With 0, no run has clients. "
+     "Default: 5"},
     {"--latency", "Milliseconds that a message between nodes takes in the first run. Default: 0"}};
 
 constexpr std::string_view kOfLogs = "a finding shows messages and logs, and `replay` a whole run";
@@ -149,6 +152,7 @@ void SpellTestAsHunt(std::vector<std::string>& words, std::size_t at,
   std::vector<std::string> typed = words;
   // The page of challenge 6c has an en dash.
   for (std::string& word : typed) {
+    if (word == "--") break;
     if (constexpr std::string_view kDashes = "\u2013-"; word.starts_with(kDashes))
       word.replace(0, kDashes.size(), "--");
   }
@@ -167,7 +171,10 @@ void SpellTestAsHunt(std::vector<std::string>& words, std::size_t at,
   bool has_ended = false;
   for (std::size_t i = at + 1; i < typed.size(); ++i) {
     const std::string& word = typed[i];
-    if (has_ended || !word.starts_with('-')) {
+    if (has_ended) {
+      arguments +=
+          " " + internal::Quoted(word);  // so that it is neither split nor taken for a file
+    } else if (!word.starts_with('-')) {
       arguments += " " + word;
     } else if (word == "-h" || word.starts_with("--help")) {
       words = {words[0], "test", word};

@@ -236,6 +236,22 @@ def test_a_wrong_option_is_refused(options, expected):
     assert code == 2 and expected in said, said
 
 
+def test_at_rate_0_no_run_has_requests():
+    # As in Maelstrom's guide, this node cannot serve the workload yet.
+    options = "--node-count=2", "--concurrency=2n", "--rate=0", "--runs=1"
+    code, said = stampede("test", "-w", "lin-kv", "--bin", NODE, "echo", "--jobs=1", *options)
+    assert code == 0 and "linearizability had nothing to check" in said, said
+
+
+def test_words_after_two_dashes_stay_as_typed(tmp_path):
+    words = ["data", "two words", "", 'a"b\\', "\N{EN DASH}-x"]
+    (tmp_path / "data").write_text("")
+    (tmp_path / "node").write_text("#!/bin/sh\nprintf '<%s>' \"$@\" >&2\necho >&2\nexit 1\n")
+    (tmp_path / "node").chmod(0o755)
+    said = stampede("test", "-w", "echo", "--bin", "./node", "data", "--", *words, cwd=tmp_path)[1]
+    assert "</project/data>" + "".join(f"<{word}>" for word in words) in said, said
+
+
 def test_an_option_without_a_meaning_says_so():
     code, said = run_test("echo --log-stderr --time-limit 1 --key-count 3 --node-count 1")
     assert code == 0, said
