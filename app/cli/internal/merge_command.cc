@@ -1,5 +1,6 @@
 // `stampede merge` combines the folders of a hunt's shards. `stampede status` shows their progress.
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 
@@ -124,9 +125,12 @@ int ShowStatusOfSearch(std::istream& file, const MergeOptions& options) {
 
 // Writes no file.
 int ShowStatus(const MergeOptions& options, const CommandContext& context) {
-  if (std::ifstream file(options.folders.front() + "/search", std::ios::binary);
-      file && options.folders.size() == 1) {
-    return ShowStatusOfSearch(file, options);
+  const std::string checkpoint = options.folders.front() + "/search";
+  // A directory of that name is a hunt.
+  if (std::error_code error;
+      options.folders.size() == 1 && std::filesystem::is_regular_file(checkpoint, error)) {
+    std::ifstream file(checkpoint, std::ios::binary);
+    if (file) return ShowStatusOfSearch(file, options);
   }
   auto summary = ReadSummary(options, context);
   if (!summary.ok()) return RefuseInput(summary.status());
