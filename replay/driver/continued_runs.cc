@@ -174,6 +174,18 @@ void DisableChecksThatDisksMislead(const ProtocolDriver& protocol, scenario::Sce
   }
 }
 
+// A hunt takes the place of the scenario's ending, so a response that has not come by then may be
+// another one. Returns whether the scenario has changed.
+bool ForgetLateAnswers(const ScenarioResult& played, scenario::Scenario& start) {
+  bool has_changed = false;
+  for (std::size_t i = 0; i < start.steps.size(); ++i) {
+    auto* invoke = std::get_if<scenario::Invoke>(&start.steps[i].action);
+    if (invoke != nullptr && !played.checked.contains(i))
+      has_changed |= std::exchange(invoke->answers, std::nullopt).has_value();
+  }
+  return has_changed;
+}
+
 }  // namespace
 
 absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
@@ -195,7 +207,9 @@ absl::StatusOr<scenario::Scenario> StartOfHunt(const ProtocolDriver& protocol,
   }
   if (has_chosen) start.clients = choices.clients[0];
   DisableChecksThatDisksMislead(protocol, start);
-  const auto played = protocol.RunScenario(start, false, {});
+  auto played = protocol.RunScenario(start, false, {});
+  if (played.ok() && ForgetLateAnswers(*played, start))
+    played = protocol.RunScenario(start, false, {});
   if (!played.ok()) return played.status();
   if (!played->stuck.empty())
     return absl::InvalidArgumentError("the scenario does not run to completion: " +

@@ -66,7 +66,9 @@ absl::StatusOr<PlayedStart> PlayStart(const internal::RunSource& source,
   chosen.guarantees = start->guarantees;
   // A file without a violation may have one in its ending, and the options may remove one.
   if ((!run.violation.has_value() && chosen.tries_ending) || !(chosen == whole->scenario))
-    run = internal::RunAttempt(source.protocol(), chosen).value_or(internal::Attempt()).result.run;
+    run = internal::RunAttempt(source.protocol(), chosen)
+              .value_or(internal::Attempt())
+              .result.outcome();
   if (!run.violation.has_value()) {
     for (internal::Caveat& doubt : internal::DoubtsOf(run.notes))
       played.caveats.push_back(std::move(doubt));
