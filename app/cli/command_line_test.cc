@@ -224,7 +224,7 @@ TEST(CommandLine, AScenarioThatComesOutOtherwiseFailsAndSaysSo) {
   const Result failed = Stampede("run " + file);
   EXPECT_EQ(failed.code, 1);
   EXPECT_THAT(failed.out, HasSubstr("line 4, step 3 failed: r0/executed is 0, not 7"));
-  EXPECT_THAT(failed.out, HasSubstr("The last events before that:"));
+  EXPECT_THAT(failed.out, HasSubstr("seen after step"));
   EXPECT_THAT(Stampede("run " + file + " --format json").out, HasSubstr("\"passed\":false"));
   EXPECT_THAT(Stampede("run " + file + " --format junit").out,
               HasSubstr("tests=\"1\" failures=\"1\""));

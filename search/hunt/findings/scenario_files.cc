@@ -98,7 +98,8 @@ std::string VarySalts(const ProtocolDriver& protocol, std::uint64_t runs,
                                 : std::to_string(different.size()) + " of them different.");
 }
 
-// Repeats the run. Without a violation, the last events say more, unless they are TCP segments.
+// Repeats the run. Without a violation or a failed step, the last events say more, unless they are
+// TCP segments.
 std::vector<std::string> Explain(const ProtocolDriver& protocol, const scenario::Scenario& scenario,
                                  bool without_defect, const RunOutcome& outcome, bool whole) {
   const std::optional<Violation>& violation = outcome.violation;
@@ -154,7 +155,7 @@ absl::StatusOr<internal::Attempt> RunAndJudge(const ProtocolDriver& protocol,
   result.last_events = result.passed() ? LastEvents() : events;
   result.explanation.clear();
   if (!result.passed())
-    result.explanation = Explain(protocol, scenario, without_defect, ran.run, trace.whole);
+    result.explanation = Explain(protocol, scenario, without_defect, ran.outcome(), trace.whole);
   if (!result.passed() && without_defect) result.variant = "without its defect";
   return attempt;
 }
