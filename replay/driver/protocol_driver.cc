@@ -136,9 +136,15 @@ absl::StatusOr<RunSpec> MakeSpec(const ProtocolDriver& protocol,
   spec.disks = scenario.disks;
   const auto options = ParseJson(scenario.options);
   if (!options.ok()) return options.status();
-  Json config = *ParseJson(protocol.usual_config());  // a trace holds every field
-  const auto [field, defect] = SettingOfDefect(config, scenario.defect);
-  config.update(*options);
+  const Json usual = *ParseJson(protocol.usual_config());  // a trace holds every field
+  const auto [field, defect] = SettingOfDefect(usual, scenario.defect);
+  Json::object_t merged;  // Json::update() would compare each key with all earlier ones
+  for (const auto& [key, value] : usual.items())
+    merged.emplace_back(key, options->contains(key) ? (*options)[key] : value);
+  for (const auto& [key, value] : options->items()) {
+    if (!usual.contains(key)) merged.emplace_back(key, value);
+  }
+  Json config = std::move(merged);
   // The reader refuses a part's settings that are no object.
   Json& owner = field == "defect" ? config : config[field.substr(0, field.find('.'))];
   if (!defect.empty() && owner.is_object()) owner["defect"] = defect;

@@ -124,11 +124,10 @@ Json FoundFor(const Json& is, const Json& found) {
     return json;
   }
   if (!is.is_object() || !found.is_object()) return found;
-  Json json = Json::object();
-  for (const auto& [key, value] : is.items()) {
-    json[key] = found.contains(key) ? FoundFor(value, found[key]) : value;
-  }
-  return json;
+  Json::object_t members;  // operator[] would compare each key with all earlier ones
+  for (const auto& [key, value] : is.items())
+    members.emplace_back(key, found.contains(key) ? FoundFor(value, found[key]) : value);
+  return members;
 }
 
 }  // namespace stampede::internal
