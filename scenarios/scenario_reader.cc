@@ -150,8 +150,9 @@ absl::Status ReadExam(const Json* json, Scenario& scenario) {
   ExamOptions& exam = scenario.exam.emplace(ExamOptions{*json == false ? 0 : kTimeoutsOfRest});
   if (json->is_boolean()) return absl::OkStatus();
   if (!json->is_object())
-    return JsonMisfit("/exam", R"(true, false, or an object such as {"timeouts": 300})", *json);
-  ObjectReader fields(*json, "/exam");
+    return JsonMisfit("/post_recovery", R"(true, false, or an object such as {"timeouts": 300})",
+                      *json);
+  ObjectReader fields(*json, "/post_recovery");
   fields.Get("timeouts", exam.timeouts);
   fields.Get("operations", exam.operations);
   return fields.Finish();
@@ -398,12 +399,14 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.ReportError(ReadCluster(fields.Find("cluster"), vocabulary, scenario));
   const ClusterLayout layout(vocabulary.roles, scenario.groups, scenario.replicas);
   if (const Json* disks = fields.Find("disks"); disks != nullptr) {
-    if (!disks->is_object())
+    if (!disks->is_object() || disks->size() > kMostReplicas) {
       fields.ReportError(
           JsonMisfit("/disks", "an object that maps replicas to their disks", *disks));
-    Json numbered = Json::object();
-    for (const auto& [owner, disk] : disks->items()) numbered[layout.WithNumbers(owner)] = disk;
-    if (!disks->empty()) scenario.disks = JsonLine(numbered);
+    } else if (!disks->empty()) {
+      Json numbered;
+      for (const auto& [owner, disk] : disks->items()) numbered[layout.WithNumbers(owner)] = disk;
+      scenario.disks = JsonLine(numbered);
+    }
   }
   fields.ReportError(ReadNetwork(fields.Find("network"), scenario));
   fields.Get("timers", scenario.manual_timers, ParseManual);
@@ -414,7 +417,7 @@ absl::StatusOr<Scenario> ReadScenario(std::string_view text, const Vocabulary& v
   fields.Get("liveness_bound", scenario.liveness_bound);
   fields.ReportError(ReadWorkload(fields.Find("workload"), scenario));
   fields.ReportError(ReadRandom(fields.Find("random"), scenario));
-  fields.ReportError(ReadExam(fields.Find("exam"), scenario));
+  fields.ReportError(ReadExam(fields.Find("post_recovery"), scenario));
   fields.Get("disable", scenario.disable);
   fields.Get("ends_exactly", scenario.ends_exactly);
   fields.Get("tries_ending", scenario.tries_ending);

@@ -249,8 +249,10 @@ Json HeadToJson(const Scenario& scenario, const ClusterLayout& layout, std::stri
   if (scenario.bounds_on_leaders) json["bounds_on_leaders"] = true;
   if (const auto& exam = scenario.exam; exam.has_value()) {
     const bool is_usual = exam->timeouts == 0 || *exam == ExamOptions{kTimeoutsOfRest};
-    json["exam"] = is_usual ? Json(exam->timeouts > 0) : Json{{"timeouts", exam->timeouts}};
-    if (!is_usual && !exam->operations.empty()) json["exam"]["operations"] = exam->operations;
+    json["post_recovery"] =
+        is_usual ? Json(exam->timeouts > 0) : Json{{"timeouts", exam->timeouts}};
+    if (!is_usual && !exam->operations.empty())
+      json["post_recovery"]["operations"] = exam->operations;
   }
   if (!scenario.disable.empty()) json["disable"] = scenario.disable;
   internal::WriteFinding(scenario, json);

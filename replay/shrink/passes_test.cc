@@ -42,7 +42,7 @@ class ShrinkPasses : public testing::Test {
 };
 
 TEST_F(ShrinkPasses, LeaveOutAnExamThatIsNotNeededAndRestoreItForTheTest) {
-  Begin(R"({"protocol": "vsr", "defect": "reply-before-commit", "exam": {"timeouts": 12},
+  Begin(R"({"protocol": "vsr", "defect": "reply-before-commit", "post_recovery": {"timeouts": 12},
             "expect": "pass", "steps": [{"invoke": "put x 1"}, {"settle": true}]})");
   TakeOutExam(*shrinker_);
   EXPECT_EQ(ExamOf(best()).timeouts, 0u);

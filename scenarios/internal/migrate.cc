@@ -38,17 +38,13 @@ void RenameInvariants(Json& names) {
   for (Json& name : names) RenameInvariants(name);
 }
 
-// Replaces each key with `rename(key)` and keeps the order of the keys.
-template <class F>
-void RenameKeys(Json& object, F&& rename) {
-  Json renamed = Json::object();
-  for (auto& [key, value] : object.items()) renamed[std::string(rename(key))] = std::move(value);
-  object = std::move(renamed);
-}
-
+// Keeps the order of the keys.
 void RenameKey(Json& object, std::string_view old, std::string_view now) {
   if (!object.contains(old) || object.contains(now)) return;
-  RenameKeys(object, [&](std::string_view key) { return key == old ? now : key; });
+  Json::object_t renamed;  // operator[] would compare each key with all earlier ones
+  for (auto& [key, value] : object.items())
+    renamed.emplace_back(key == old ? std::string(now) : key, std::move(value));
+  object = std::move(renamed);
 }
 
 // Removes `word`, or a number, from the front of `text`. Returns false if it is not there.
@@ -307,7 +303,7 @@ bool HasLostItsExam(const Json& scenario) {
                              scenario.value("options", Json()).contains("programs"));
   const Json steps = scenario.value("steps", Json());
   return is_generated && !ExpectsViolation(scenario) && !scenario.contains("finding") &&
-         !scenario.contains("exam") && steps.is_array() && !steps.empty() &&
+         !scenario.contains("post_recovery") && steps.is_array() && !steps.empty() &&
          steps.back().contains("settle");
 }
 
@@ -340,6 +336,7 @@ absl::Status CheckVersion(const Json& version, int latest, const std::string& wh
 std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary) {
   if (!scenario.is_object()) return "";
   MigrateKeysOfVersion1(scenario);
+  RenameKey(scenario, "exam", "post_recovery");
   int version = 2;
   FromJson(scenario.value("version", Json(version)), version).IgnoreError();
   std::string remark;
@@ -355,7 +352,7 @@ std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary) {
     absl::StrAppend(
         &remark, remark.empty() ? "" : " ",
         "This finding of an earlier version lost its post-recovery check when it was changed to "
-        R"(expect "pass", so it may pass with its bug. Add "exam": true.)");
+        R"(expect "pass", so it may pass with its bug. Add "post_recovery": true.)");
   }
   return remark;
 }
@@ -370,6 +367,7 @@ std::string InVersion2IfPossible(std::string text, const Vocabulary& vocabulary,
     if (step["heal"] == "permanently") step["heal"] = "all";
   }
   scenario["version"] = 2;
+  RenameKey(scenario, "post_recovery", "exam");
   for (const char* key : {"ends_exactly", "tries_ending", "strict"}) scenario.erase(key);
   if (HasObjectStore(vocabulary.roles))
     AddDefaults(scenario, "network", {{"connection_per_call", true}});

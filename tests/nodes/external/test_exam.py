@@ -168,10 +168,10 @@ def test_the_exam_asks_only_for_the_operations_of_a_chosen_mix():
     ("keys", "holds"),
     [
         ({"expect": "pass"}, True),
-        ({"expect": "pass", "exam": True}, False),
-        ({"expect": "pass", "exam": {"operations": ["read", "write"]}}, True),
+        ({"expect": "pass", "post_recovery": True}, False),
+        ({"expect": "pass", "post_recovery": {"operations": ["read", "write"]}}, True),
         ({"expect": {"violation": "progress"}}, True),
-        ({"expect": {"violation": "progress"}, "exam": False}, False),
+        ({"expect": {"violation": "progress"}, "post_recovery": False}, False),
     ],
 )
 def test_a_scenario_has_the_exam_if_it_asks_or_expects_a_violation(keys, holds, tmp_path):
@@ -185,7 +185,12 @@ def test_a_scenario_has_the_exam_if_it_asks_or_expects_a_violation(keys, holds, 
 @pytest.mark.parametrize(("timeouts", "code"), [(10, 0), (250, 1)])
 def test_the_writes_of_the_exam_do_not_hide_a_value_that_has_expired(timeouts, code, tmp_path):
     steps = [{"invoke": {"type": "write", "value": 7}}, {"settle": True}]
-    scenario = {"version": 2, "protocol": "t", "steps": steps, "exam": {"timeouts": timeouts}}
+    scenario = {
+        "version": 2,
+        "protocol": "t",
+        "steps": steps,
+        "post_recovery": {"timeouts": timeouts},
+    }
     (tmp_path / "s.json").write_text(json.dumps(scenario | {"expect": "pass"}))
     outcome = stampede("run", tmp_path / "s.json", node=system("cell", "expires"))
     assert outcome[0] == code, outcome[1]
@@ -216,7 +221,13 @@ def test_find_refuses_a_defect_that_its_finding_does_not_need(tmp_path):
 
 def test_a_shrunk_scenario_shows_the_operations_that_the_exam_made(tmp_path):
     steps = [{"crash": "r0"}, {"restart": "r0"}, {"settle": True}]
-    scenario = {"version": 3, "protocol": "t", "exam": True, "steps": steps, "expect": "pass"}
+    scenario = {
+        "version": 3,
+        "protocol": "t",
+        "post_recovery": True,
+        "steps": steps,
+        "expect": "pass",
+    }
     file, shrunk = tmp_path / "exam.json", tmp_path / "shrunk.json"
     file.write_text(json.dumps(scenario))
     code, said = stampede("shrink", file, "-o", shrunk, node=system("shards", "one-is-stuck"))

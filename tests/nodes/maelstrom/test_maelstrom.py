@@ -121,7 +121,7 @@ def test_a_store_may_have_a_node_that_serves_nobody() -> None:
 
 def test_a_waiver_settles_scenarios_too(tmp_path):
     program = node("lin-kv", "one-server")
-    scenario = {"version": 3, "protocol": "maelstrom-lin-kv", "exam": True}
+    scenario = {"version": 3, "protocol": "maelstrom-lin-kv", "post_recovery": True}
     scenario |= {"cluster": {"replicas": 2, "clients": 1}, "expect": "pass"}
     scenario |= {"steps": [{"run": "1s"}, {"settle": True}]}
     file = tmp_path / "s.json"
