@@ -131,8 +131,9 @@ TEST(Documents, NameTargetsThatCiOrNightlyRun) {
     named.merge(AllThatMatch(line, std::regex(R"((?:make | \| )([a-z][a-z-]+))")));
   }
   ASSERT_THAT(named, testing::IsSupersetOf({"asan", "clang-debug", "tidy"}));
-  for (const char* document : {"README.md", "CONTRIBUTING.md", "docs/use-in-your-project.md",
-                               "docs/checking.md", "docs/hunting.md", "docs/hunt-folder.md"}) {
+  for (const char* document :
+       {"README.md", "CONTRIBUTING.md", "docs/installing.md", "docs/use-in-your-project.md",
+        "docs/checking.md", "docs/hunting.md", "docs/hunt-folder.md"}) {
     named.merge(AllThatMatch(TextOf(tree + document), std::regex("(?:`|\n)make ([a-z-]+)")));
   }
   // They write into the tree, or clear it; CI makes what two of them make.
