@@ -37,6 +37,7 @@ stampede_library(sim
     adversaries/turns/server_faults.cc adversaries/turns/straggler_adversary.cc adversaries/walks/walk.cc
     adversaries/walks/walk_adversary.cc adversaries/walks/walk_habits.cc adversaries/walks/walk_loose.cc
     adversaries/walks/walk_phases.cc adversaries/walks/walk_probes.cc adversaries/walks/walk_style.cc
+    adversaries/walks/walk_bridge.cc adversaries/walks/walk_last_words.cc
     byzantine/liar.cc byzantine/options.cc byzantine/rounds_adversary.cc engine/any_network.cc engine/any_nodes.cc
     engine/any_options.cc engine/any_swarm_worker.cc engine/any_workload.cc engine/any_world.cc engine/calm.cc
     engine/checked_run.cc engine/count_runs.cc engine/coverage.cc engine/draw_options.cc engine/explain.cc

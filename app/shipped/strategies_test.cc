@@ -164,6 +164,28 @@ TEST(DefaultHunts, DrawWhatTheFaultModelAllowsAndNoMore) {
   }
 }
 
+// The name of the first invariant that one of so many runs violates, or "".
+std::string FirstViolation(const std::string& protocol, const RunChoices& choices,
+                           std::uint64_t count) {
+  const auto runs = ShippedDriver(protocol).Open(choices).value();
+  for (std::uint64_t run = 0; run < count; ++run) {
+    const RunOutcome outcome = Witness(*runs, SeedOfDefaultHunt(run)).outcome;
+    if (outcome.violation.has_value()) return outcome.violation->invariant;
+  }
+  return "";
+}
+
+TEST(DefaultHunts, FindAMessageThatOutlivesTheRecoveryOfItsSender) {
+  EXPECT_EQ(FirstViolation("vsr", {.defect = "paper-recovery"}, 5'000), "promise");
+}
+
+TEST(DefaultHunts, FindAnElectionUnderALeaseByLinearizabilityAlone) {
+  const RunChoices choices{.defect = "votes-under-a-lease",
+                           .settings = {{"reads", "lease"}},
+                           .disable = {"healthy-leader", "leader-stays", "current-reads"}};
+  EXPECT_EQ(FirstViolation("raft", choices, 3'000), "linearizability");
+}
+
 TEST(DefaultHunts, HaveNoFaultThatIsOffAndKeepTheirOtherStrategies) {
   using enum FaultKind;
   const std::vector<std::vector<FaultKind>> choices = {

@@ -74,6 +74,7 @@ enum class Defect : std::uint8_t {
   kVotesOnlyForKnownMembers,
   kDeposedLeaderKeepsItsTimer,
   kChangeForgetsWhoAnswered,
+  kVotesUnderALease,
   // Harmless.
   kHalfIsEnough,
   kSnapshotKeepsConflictingTail,
@@ -142,6 +143,7 @@ constexpr auto EnumNames(Defect) {
       "votes-only-for-known-members",
       "deposed-leader-keeps-its-timer",
       "change-forgets-who-answered",
+      "votes-under-a-lease",
       "half-is-enough",
       "snapshot-keeps-conflicting-tail",
       "term-and-vote-in-two-writes",

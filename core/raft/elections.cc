@@ -132,8 +132,10 @@ void ReplicaStep::On(NodeId from, const RequestVote& request) {
 // steps down when a majority no longer answers.
 //   1. r0 leads r1 and r2. Its messages to r1 are lost, and r1 asks for pre-votes.
 //   2. r2 hears r0 and refuses. If r0 said yes, r1 would have two of three, and depose r0.
+// If r2 said yes, r1 could lead while r0 still reads from the lease that r2 has renewed.
 bool ReplicaStep::HearsLeader() const {
   if (IsLeader()) return !Planted(Defect::kLeaderGrantsPreVote);
+  if (config_.reads == ReadMode::kLease && Planted(Defect::kVotesUnderALease)) return false;
   return self_.hears_leader;
 }
 

@@ -16,16 +16,18 @@ void Walk::Begin(std::uint64_t key, const SwarmShape& shape, CheckedRun& run) {
   counts_ = counts;
   shape_ = shape;
   key_ = phase_key_ = key;
-  style_ = DrawWalkStyle(key, shape, world.nodes().facts().vocabulary.summarizes);
   heard_ = NodeId::Client(0);
-  crash_points_.Start(SubKey(key, "crash points"), style_.crash_points);
   longest_jump_ = Narrower(shape.faults.clocks, shape.budget.clocks).jump;
   most_jumps_ = longest_jump_ >= ClockBounds().jump ? 8 : 1;
   if (!shape.faults.Allows(FaultKind::kClockJump)) longest_jump_ = Duration();
+  style_ = DrawWalkStyle(key, shape, /*jumps=*/longest_jump_ > Duration());
+  crash_points_.Start(SubKey(key, "crash points"), style_.crash_points);
   last_step_ = shape.exact_events ? Adversary::kNever : world.steps() + style_.steps;
   free_steps_ = shape.exact_events ? 0 : style_.steps;
   seen_steps_ = world.steps();
   until_ = world.steps() == 0 ? world.now() + kMoment : world.now();
+  is_warming_up_ = style_.sweeps && world.steps() == 0;
+  if (is_warming_up_) until_ = world.now() + Duration(shape.timeout.microseconds() / 2);
   // A cluster that has just booted comes to rest first, in most walks.
   move_ = Move::kRevive;
   end_ = End::kDelivery;
@@ -50,6 +52,8 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
   const AnyWorld& world = run.world();
   if (world.steps() != seen_steps_) NoticeStep(shape, run);
   if (world.now() < until_ && run.AdvanceBefore(until_)) return;
+  if (std::exchange(is_warming_up_, false) && last_step_ != Adversary::kNever)
+    last_step_ = world.steps() + style_.steps;
   // Each choice has a moment of its own, so a scenario names it by its time.
   until_ = world.now() + kMoment;
   constexpr int kMostIdle = 24;
@@ -65,6 +69,8 @@ void Walk::Act(const SwarmShape& shape, CheckedRun& run) {
   } else if (const std::optional<Leap> leap = std::exchange(leap_, std::nullopt)) {
     const TimerState& timer = world.timers().at(leap->timer.place);
     if (timer.set && timer.count == leap->count) Fire(leap->timer, leap->along, run);
+  } else if (RestartAfterWords(shape, run) || (bridge_.has_value() && AdvanceBridge(world))) {
+    return;
   } else if (!std::exchange(is_made_, true)) {
     Make(move_, shape, run);
   } else if (style_.is_loose && !(style_.has_phases && leader_.has_value())) {
@@ -92,8 +98,10 @@ void Walk::NoticeStep(const SwarmShape& shape, CheckedRun& run) {
       probe_writes_ = 0;
       probed_.Clear();
     }
+    if (style_.last_words > 0) NoticeLastWords(world, roles_[node.index()], role);
     Reach(std::exchange(roles_[node.index()], role), role, node);
   }
+  words_.sent.clear();
   if (style_.order == WalkStyle::Order::kByMessage) {
     for (Ready& ready : ready_) {
       if (ready.name.to == node) ready.priority = Next();
@@ -183,6 +191,7 @@ FaultState& Walk::ResetChange(const AnyWorld& world) {
 // --- Messages ------------------------------------------------------------------------------------
 
 bool Walk::IsInside(const MessageName& message) const {
+  if (bridge_.has_value() && bridge_->Cuts(message)) return false;
   if (style_.race && message.from != message.to && IsRacing(message.from) && IsRacing(message.to))
     return false;
   return (message.from.is_client() || circle_.Contains(message.from)) &&
@@ -208,6 +217,7 @@ void Walk::MakeReady(const MessageName& message, std::uint64_t age) {
 
 MessageFault Walk::OnSend(const MessageName& message) {
   MessageFault fault;
+  if (is_warming_up_) return fault;
   if (style_.lost_answers > 0 && LosesAnswer(message)) {
     fault.drop = true;
     Count(FaultKind::kDrop);
@@ -221,6 +231,7 @@ MessageFault Walk::OnSend(const MessageName& message) {
   fault.drop = !arrives && !asking_ && Flip(style_.lose);
   fault.hold = !fault.drop;
   Count(fault.drop ? FaultKind::kDrop : FaultKind::kHold);
+  if (style_.last_words > 0 && fault.hold) words_.sent.push_back(message);
   if (!arrives) return fault;
   // A broadcast reaches its receivers in any order.
   MakeReady(message, (seen_steps_ + 1) << 8 | Next() >> 56);
@@ -268,7 +279,7 @@ void Walk::Revive(const AnyWorld& world) {
   std::uint32_t chance = spares ? 0 : style_.revive;
   if (move_ == Move::kRevive)
     chance = internal::OneOf(Next(), {kMillion / 8, kMillion / 2, kMillion});
-  if (idle_ > 4) chance = kMillion;
+  if (idle_ > 4 || (style_.sweeps && move_ == Move::kRevive)) chance = kMillion;
   // A phase delivers about this many. More would only lengthen each search for the next message.
   const std::size_t enough = 16 * roles_.size();
   if (chance == 0 || ready_.size() >= enough) return;

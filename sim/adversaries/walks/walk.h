@@ -71,6 +71,7 @@ class Walk {
     bool keeps_circle = false;
     bool may_end_early = false;
     bool only_moves = false;  // the messages of its move arrive in the next phase
+    InvokeDrawn::Kind kind = InvokeDrawn::Kind::kAny;  // a read is meant for `favourite`
   };
 
   // A timer that needs further jumps.
@@ -78,6 +79,29 @@ class Walk {
     SetTimer timer;
     std::uint32_t count = 0;  // of its TimerState
     ReplicaSet along;
+  };
+
+  struct LastWords {
+    std::vector<MessageName> sent;      // in the latest step
+    std::vector<MessageName> withheld;  // from or to a node before it restarted
+    int phases_to_wait = 0;             // until some of those arrive
+    ReplicaSet has_new_role;            // since it last sent
+    ReplicaSet has_heard;               // withheld messages, since it last sent
+    std::optional<NodeId> victim;       // restarts next
+    std::optional<NodeId> restarted;    // last
+    int restarts = 0;
+    std::vector<MessageName> echoes;      // copies of what nodes got after their restarts
+    std::vector<MessageName> echoes_due;  // arrive at the next boot
+  };
+  struct Bridge {
+    bool Cuts(const MessageName& message) const {
+      return (message.from == leader && message.to == follower) ||
+             (message.from == follower && message.to == leader);
+    }
+
+    NodeId leader;
+    NodeId follower;
+    int timers = 0;  // that may still fire
   };
 
   // REQUIRES: `from` is not empty.
@@ -113,7 +137,18 @@ class Walk {
   void PlanWitness(NodeId restarted, const AnyWorld& world);
   void PlanTurnOfDuel(const AnyWorld& world);
   void PlanRace();
+  void PlanSweep(const AnyWorld& world);
   bool IsRacing(NodeId node) const { return !node.is_client() && racing_.Contains(node); }
+
+  // Last words: walk_last_words.cc.
+  void NoticeLastWords(const AnyWorld& world, const ReplicaSummary& before,
+                       const ReplicaSummary& after);
+  bool RestartAfterWords(const SwarmShape& shape, CheckedRun& run);
+  bool BeginLateWords();
+
+  // The bridge: walk_bridge.cc.
+  bool BeginBridge(const AnyWorld& world);
+  bool AdvanceBridge(const AnyWorld& world);
 
   // Probes: walk_probes.cc.
   bool BeginProbe(const AnyWorld& world);
@@ -121,6 +156,7 @@ class Walk {
 
   // Phases: walk_phases.cc.
   void BeginPhase(CheckedRun& run);
+  void BeginPhaseOfAll(Move move);
   void BeginSequel(const AnyWorld& world);
   ReplicaSet Deposed() const;
   NodeId ChooseVictim(const AnyWorld& world);
@@ -175,6 +211,9 @@ class Walk {
   std::optional<NodeId> rival_;              // in a duel: the replica that led before
   ReplicaSet racing_;                        // in a race: the replicas that were asked
   std::vector<Sequel> sequels_;              // the next one first
+  LastWords words_;
+  std::optional<Bridge> bridge_;
+  bool is_warming_up_ = false;  // messages arrive by themselves
 
   // For probes. The last three are about `leader_`.
   std::vector<std::optional<NodeId>> answered_by_;  // by client: the sender of its latest message

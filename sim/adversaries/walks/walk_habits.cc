@@ -180,4 +180,20 @@ void Walk::PlanRace() {
   if (Flip(kMillion / 2)) sequels_.push_back({.move = Move::kElect});
 }
 
+// Where replicas answer reads from their own state, a stale read shows only if a client reads from
+// one that is ahead, and then from one that is behind. So two writes overlap, some of their
+// messages are late, and clients read from every replica before those arrive. Such replicas often
+// need a lease, so the cluster first runs undisturbed, and from then on no timer fires.
+void Walk::PlanSweep(const AnyWorld& world) {
+  using enum InvokeDrawn::Kind;
+  sequels_.push_back({.move = Move::kAsk, .only_moves = true, .kind = kWrite});
+  sequels_.push_back({.move = Move::kAsk, .kind = kWrite});
+  if (style_.most_restarts > 0 && Flip(kMillion / 4)) sequels_.push_back({.move = Move::kRestart});
+  for (int round = 0; round < 2; ++round) {
+    for (const NodeId replica : world.up())
+      sequels_.push_back({.move = Move::kAsk, .favourite = replica, .kind = kRead});
+  }
+  sequels_.push_back({.move = Move::kRevive});
+}
+
 }  // namespace stampede

@@ -52,9 +52,12 @@ void Walk::BeginPhase(CheckedRun& run) {
   fired_.clear();
   favourite_.reset();
   kind_ = InvokeDrawn::Kind::kAny;
+  bridge_.reset();
   if (shape_.clients > 0 && !style_.flows && BeginProbe(world)) return Revive(world);
+  if (BeginLateWords() || (style_.bridges && BeginBridge(world))) return;
   if (style_.duel && sequels_.empty() && leader_.has_value()) PlanTurnOfDuel(world);
   if (style_.race && sequels_.empty()) PlanRace();
+  if (style_.sweeps && sequels_.empty()) PlanSweep(world);
   if (!sequels_.empty() && Flip(kFollowsPlan)) {
     BeginSequel(world);
   } else {
@@ -64,6 +67,16 @@ void Walk::BeginPhase(CheckedRun& run) {
   }
   if (!stalled_.empty() && move_ != Move::kRestart && Flip(kChangesStalls)) ChangeStalls({}, run);
   Revive(world);
+}
+
+// A phase in which all replicas exchange messages until they rest. Its move has been made.
+void Walk::BeginPhaseOfAll(Move move) {
+  circle_ = ReplicaSet::First(roles_.size());
+  move_ = move;
+  is_made_ = true;
+  end_ = End::kDelivery;
+  left_ = 16 * static_cast<std::int64_t>(roles_.size());
+  timers_ = 0;
 }
 
 void Walk::BeginSequel(const AnyWorld& world) {
@@ -84,6 +97,9 @@ void Walk::BeginSequel(const AnyWorld& world) {
   if (sequel.may_end_early && Flip(style_.cut_short))
     left_ = Between(Next(), 1, 2 * circle_.size() + 1);
   if (sequel.only_moves) left_ = 0;
+  kind_ = sequel.kind;
+  if (kind_ != InvokeDrawn::Kind::kAny)
+    target_ = favourite_.value_or(asked_.empty() ? NodeId() : *asked_.begin());
 }
 
 // The replicas that still believe that they lead, though another one does.
@@ -266,6 +282,7 @@ void Walk::Ask(const SwarmShape& shape, CheckedRun& run) {
     mover_ = NodeId::Client(static_cast<std::uint16_t>((first + i) % shape.clients));
     if (Invoke(run)) return;
   }
+  if (style_.sweeps) return;  // leases would run out
   if (tries > 1 && world.IsWaiting(mover_.index()) && Flip(kRestartsWaitingClient) &&
       Restart(mover_, shape, run)) {
     is_made_ = false;
@@ -298,7 +315,7 @@ bool Walk::Invoke(CheckedRun& run) {
 
 // No message is ready. Returns whether a timer keeps the phase going.
 bool Walk::GoOn(CheckedRun& run) {
-  if (timers_-- <= 0) return false;
+  if (timers_-- <= 0 || style_.sweeps) return false;
   if (move_ == Move::kElect) return FireNext(std::nullopt, run);
   return !taken_up_ && run.world().IsWaiting(mover_.index()) && FireNext(mover_, run);
 }

@@ -53,9 +53,50 @@ void DrawRace(const internal::NamedDraws& draw, const SwarmShape& shape, WalkSty
   style.flickering = ~std::uint64_t{0};
 }
 
+// Only late messages and restarts disturb a walk with sweeps, and no timer fires in it.
+void DrawSweeps(const internal::NamedDraws& draw, const SwarmShape& shape, WalkStyle& style) {
+  using Order = WalkStyle::Order;
+  style.sweeps = style.flows = true;
+  style.order = internal::OneOf(draw.Bits("order"), {Order::kOldest, Order::kAny, Order::kByLink});
+  style.steps = 96 * std::uint64_t{shape.replicas};
+  style.late = internal::OneOf(draw.Bits("late"), {2U, 3U, 4U}) * (kMillion / 16);
+  style.split = style.stall = style.revive = style.lose = style.duplicate = 0;
+  style.hasty = false;
+  for (const Move move : {Move::kElect, Move::kLead, Move::kTimer})
+    style.weights[static_cast<std::size_t>(move)] = 0;
+}
+
+// Last words and the bridge each need many events in the right order, which other habits would
+// disturb. Only a protocol that bounds its clocks can have a lease, and so needs the bridge. Its
+// share is large because slow nodes get few walks. Returns false if the walk has neither.
+bool DrawLongHabit(const internal::NamedDraws& draw, const SwarmShape& shape, bool jumps,
+                   WalkStyle& style) {
+  const bool restarts = internal::CrashPoints::ArePossible(shape);
+  const bool has_last_words = restarts && (shape.budget.restarts || shape.layout.is_declared()) &&
+                              draw.Flip("last words", kMillion / 8);
+  style.bridges = !has_last_words && shape.has_terms && !jumps && draw.Flip("bridge", kMillion / 2);
+  if (!has_last_words && !style.bridges) return false;
+  style.hasty = false;
+  style.late = style.revive = style.stall = 0;
+  style.steps = 64 * std::uint64_t{shape.replicas};
+  if (has_last_words) {
+    style.last_words = static_cast<int>(draw.Logarithmic("restarts", 2, 15));
+    style.lose = 0;
+    style.echoes = !shape.ordered && shape.faults.Allows(FaultKind::kDuplicate) &&
+                   draw.Flip("echoes", kMillion / 2);
+    if (style.echoes) style.duplicate = kMillion;
+  } else if (restarts && draw.Flip("bridge flickers", kMillion / 3)) {
+    style.flicker = kMillion / 2;  // a restart must not end a follower's support for the lease
+    style.flickering = ~std::uint64_t{0};
+  }
+  return true;
+}
+
 }  // namespace
 
-WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders) {
+WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool jumps) {
+  // A protocol without leaders gathers a quorum for each round, so fewer of its walks have circles.
+  const bool has_leaders = shape.has_terms;
   using internal::OneOf;
   using Order = WalkStyle::Order;
   const internal::NamedDraws draw(key);
@@ -92,6 +133,12 @@ WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_lea
   if (allowed(FaultKind::kRestart) && allowed(FaultKind::kTargetedCrash)) {
     weigh(Move::kRestart, {shape.budget.wipes ? 4u : 0u, 1, 2, 6});
     style.most_restarts = static_cast<int>(draw.Logarithmic("most restarts", 1, 7));
+  }
+  if (DrawLongHabit(draw, shape, jumps, style)) return style;
+  // A protocol that bounds its clocks probably reads under a lease.
+  if (shape.clients > 1 && !has_leaders && draw.Flip("sweeps", kMillion / (jumps ? 16 : 3))) {
+    DrawSweeps(draw, shape, style);
+    return style;
   }
   if (draw.Flip("loose", kMillion / 16 * 5)) {
     style.has_phases = has_leaders && draw.Flip("phases", kMillion / 4 * 3);

@@ -61,9 +61,14 @@ struct WalkStyle {
   int crash_points = 0;            // see crash_points.h
   bool duel = false;               // two replicas take turns as the leader
   bool race = false;               // two replicas serve a client each, in lockstep
+  bool sweeps = false;  // clients read from every replica while messages of writes are late
+  // Habits with files of their own.
+  int last_words = 0;    // the most restarts of that habit
+  bool echoes = false;   // a restarted node may get copies of what it got after its last restart
+  bool bridges = false;  // the leader loses its link to one follower
 };
-// A protocol without leaders gathers a quorum for each round, so fewer of its walks have circles.
-WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool has_leaders);
+// `jumps` is whether the walk may make clocks jump.
+WalkStyle DrawWalkStyle(std::uint64_t key, const SwarmShape& shape, bool jumps);
 
 namespace internal {
 
