@@ -261,10 +261,11 @@ Strategy StrategyOfRun(std::uint64_t seed, const AnyHuntSettings& settings) {
       !MissingFor(named, settings.profile.faults).has_value() && !(timed && IsTimeless(named));
   if (settings.base == nullptr) return possible ? named : Strategy::kSprints;
   const ProtocolFacts& facts = settings.base->facts();
-  // For Raft and VSR, stragglers cost events and found nothing that other strategies miss.
-  if (facts.has_object_store && named == Strategy::kWalks && !settings.strategy.has_value() &&
+  // Fencing needs a third party, and so roles. A run of stragglers is as long as ten walks.
+  if (!facts.vocabulary.roles.empty() && named == Strategy::kWalks &&
+      !settings.strategy.has_value() &&
       !MissingFor(Strategy::kStragglers, settings.profile.faults).has_value() &&
-      Chance(SubKey(seed, "straggler"), kMillion / 4))
+      Chance(SubKey(seed, "straggler"), kMillion / 12))
     return Strategy::kStragglers;
   if (settings.has_liars && named == Strategy::kWalks && !settings.strategy.has_value() &&
       !MissingFor(Strategy::kRounds, settings.profile.faults).has_value() &&
