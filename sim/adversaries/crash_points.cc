@@ -4,6 +4,7 @@
 
 #include "stampede/core/contract/step_rules.h"
 #include "stampede/sim/adversaries/named_draws.h"
+#include "stampede/sim/adversaries/seeded_adversary.h"
 #include "stampede/sim/adversaries/walks/walk_style.h"
 #include "stampede/sim/engine/any_world.h"
 
@@ -108,3 +109,29 @@ std::optional<CrashPoint> CrashPoints::In(const AnyWorld& world, const SwarmShap
 }
 
 }  // namespace stampede::internal
+
+namespace stampede {
+
+// A cluster at rest may have stopped sending, so that a replica which restarts now never hears what
+// it has forgotten.
+std::optional<CrashPoint> SeededAdversary::RestartWhileIdle(AnyWorld& world) {
+  const internal::NamedDraws draw =
+      internal::NamedDraws(SubKey(world.settings().entropy_salt, "idle restart")).At(world.steps());
+  const FaultChoice& faults = world.settings().faults;
+  if (!faults.Allows(FaultKind::kRestart) || faults.RateOf(FaultKind::kRestart) == 0U ||
+      !draw.Flip("on", kMillion / 3))
+    return std::nullopt;
+  const std::int64_t timeout = std::min(world.nodes().Timeout(), kMaxInterval).microseconds();
+  const auto replica = static_cast<std::uint16_t>(Below(draw.Bits("node"), world.slots().replicas));
+  CrashPoint crash{.node = NodeId::Replica(replica),
+                   .down = Duration(draw.Logarithmic("down", timeout / 4 + 1, timeout * 8)),
+                   .within_fault_model = true};
+  if (!world.IsUp(crash.node) || !world.nodes().MayRestart(crash.node) ||
+      !world.IsWithinFaultModel(crash))
+    return std::nullopt;
+  world.ChooseLossOfFiles(crash);
+  Count(FaultKind::kRestart);
+  return crash;
+}
+
+}  // namespace stampede

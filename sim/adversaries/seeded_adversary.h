@@ -37,6 +37,7 @@ class SeededAdversary : public Adversary {
   std::uint32_t NextVersion(const AnyWorld& world, NodeId node, std::uint32_t version) override;
   void AddStoreFaults(const AnyWorld& world, std::uint64_t window, FaultState& faults) override;
   void StartAction(CheckedRun& run) override;
+  std::optional<CrashPoint> RestartWhileIdle(AnyWorld& world) override;
 
   // How long the faults of the run last, as far as the restarts of an upgrade must know.
   struct Horizon {

@@ -42,7 +42,10 @@ void IdleCheck::Advance(CheckedRun& run) {
   has_compared_ = !is_busy;
   if (has_compared_) guarantees_.NoteChecked(kIdle);
   if (run.checks().HaveConvergedWhileIdle(world, is_busy)) {
-    run.Do(HealAll{});
+    const std::optional<CrashPoint> crash =
+        run.world().adversary().get().RestartWhileIdle(run.world());
+    crash.has_value() ? run.Do(CrashNode{crash->node, crash->loss, crash->down})
+                      : run.Do(HealAll{});
   } else if (world.now() > deadline_ || !run.AdvanceBefore(AnyWorld::kForever)) {
     Heal(run, /*has_waited=*/true);
   }

@@ -2,7 +2,8 @@
 // sends one more, and that repairs a backup which catches up only with the next write.
 //
 //   1. The clients stop, while the faults of nodes and links stay as they are.
-//   2. The faults end, and the replicas get time to converge.
+//   2. The faults end, and the replicas get time to converge. One may then restart, and they get
+//      that time again.
 //   3. The run heals.
 //
 // All that comes before healing, so it takes no time from any deadline of recovery. This is the

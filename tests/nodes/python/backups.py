@@ -10,6 +10,8 @@ class Backups(stampede.Node):
 
     def on_start(self):
         self.count, self.value = next(reversed(list(self.env.disk.entries())), (0, None))
+        if self.env.id != 0 and self.env.is_planted("backup-forgets"):
+            self.count, self.value = 0, None
         self.reads = 0
         self.behind = set()
         self.publish()
@@ -60,7 +62,7 @@ stampede.serve(
     timers=["resend"],
     workload="register",
     checks=["convergence"],
-    defects=dict.fromkeys(["sends-once", "counts-reads"], "a defect"),
+    defects=dict.fromkeys(["sends-once", "counts-reads", "backup-forgets"], "a defect"),
     guarantees=sys.argv[1:],
     faults=stampede.Faults(crashes=0),
     progress="whole-network",
