@@ -76,7 +76,7 @@ func (s *server) execute(r request) response {
 		}
 		r.Type, r.Value = "write", r.To
 	}
-	r.Received = time.Now()
+	r.Received, r.Seen = time.Now(), s.store.applied()
 	entry, err := json.Marshal(r)
 	must(err)
 	future := s.raft.Apply(entry, timeout)
@@ -141,7 +141,7 @@ func main() {
 	if err := raft.BootstrapCluster(config, logs, stable, snapshots, transport, members); err != raft.ErrCantBootstrap {
 		must(err)
 	}
-	s := &server{store: &store{state: state{map[string]int64{}, map[string]session{}}}}
+	s := &server{store: &store{state: state{map[string]int64{}, map[string]session{}, point{}}, digests: map[uint64]uint32{}}}
 	s.raft, err = raft.NewRaft(config, s.store, logs, stable, snapshots, transport)
 	must(err)
 	go func() {
@@ -160,10 +160,13 @@ func main() {
 // Outside Stampede the variable is not set, so the file is nil and writes to it do nothing.
 var marks, _ = os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
 
-// mark tells Stampede that a rare event has happened.
-func mark(event string) {
-	fmt.Fprintf(marks, `{"antithesis_assert": {"assert_type": "sometimes", "condition": true, "message": %q}}`+"\n", event)
+// report sends an assertion to Stampede.
+func report(kind string, condition bool, message string) {
+	fmt.Fprintf(marks, `{"antithesis_assert": {"assert_type": %q, "condition": %t, "message": %q}}`+"\n", kind, condition, message)
 }
+
+// mark tells Stampede that a rare event has happened.
+func mark(event string) { report("sometimes", true, event) }
 
 func must(err error) {
 	if err != nil {

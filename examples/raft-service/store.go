@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"hash/crc32"
 	"io"
 	"sync"
 	"time"
@@ -15,6 +16,13 @@ type request struct {
 	Number            uint64
 	Value, From, To   int64
 	Received          time.Time
+	Seen              point // what the leader had applied when it accepted the request
+}
+
+// A point in the log, with a digest of all entries that were applied up to there.
+type point struct {
+	Index  uint64
+	Digest uint32
 }
 
 type response struct {
@@ -31,12 +39,14 @@ type session struct {
 type state struct {
 	Values   map[string]int64
 	Sessions map[string]session
+	Applied  point
 }
 
 // store is the replicated state machine.
 type store struct {
-	mutex sync.Mutex
-	state state
+	mutex   sync.Mutex
+	state   state
+	digests map[uint64]uint32 // by index, since this process started
 }
 
 func (s *store) read(key string) response {
@@ -48,9 +58,28 @@ func (s *store) read(key string) response {
 	return response{Error: "key-does-not-exist"}
 }
 
+func (s *store) applied() point {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.state.Applied
+}
+
+// compare asserts that this replica has applied the same entries as the leader of a request.
+// Clients see such a difference only by chance, because their retries repair most of it.
+func (s *store) compare(entry *raft.Log, seen point) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if digest, known := s.digests[seen.Index]; known && digest != seen.Digest {
+		report("always", false, "replicas apply the same entries")
+	}
+	s.state.Applied = point{entry.Index, crc32.Update(s.state.Applied.Digest, crc32.IEEETable, entry.Data)}
+	s.digests[entry.Index] = s.state.Applied.Digest
+}
+
 func (s *store) Apply(entry *raft.Log) any {
 	var r request
 	must(json.Unmarshal(entry.Data, &r))
+	s.compare(entry, r.Seen)
 	if *mistake == clockInApply && time.Since(r.Received) > 10*timeout {
 		return response{Error: "timeout"} // the client has given up
 	}
@@ -75,7 +104,7 @@ func (s *store) Apply(entry *raft.Log) any {
 func (s *store) Snapshot() (raft.FSMSnapshot, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	snapshot := state{clone(s.state.Values), clone(s.state.Sessions)}
+	snapshot := state{clone(s.state.Values), clone(s.state.Sessions), s.state.Applied}
 	if *mistake == sharedSnapshot {
 		snapshot.Values = s.state.Values
 	}

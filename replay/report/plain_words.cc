@@ -244,6 +244,9 @@ std::string InPlainWords(const TimedFault& fault) {
                    ShowDuration(back.by);
           },
           [](const fault::RandomStalls& stalls) {
+            if (stalls.once.has_value())
+              return "a thread of " + Show(stalls.nodes) + " stalls for " +
+                     ShowDuration(*stalls.once);
             return "threads of " + Show(stalls.nodes) + " stall at random";
           },
           [](const fault::Stall& stall) {

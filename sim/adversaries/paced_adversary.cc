@@ -97,8 +97,10 @@ void PacedAdversary::Direct(CheckedRun& run) {
   if (has_begun_ && HasServerFaults(words)) {
     if (!server_faults_.has_value()) {
       server_faults_.emplace(seed_, shape(), world, span);
+      const bool is_calm =
+          strategy_ == Strategy::kSprints && server_faults_->ChooseLongStalls(world);
       // More crashes would cut short the long histories that these two are for.
-      if (strategy_ != Strategy::kMarathons && strategy_ != Strategy::kOutages)
+      if (!is_calm && strategy_ != Strategy::kMarathons && strategy_ != Strategy::kOutages)
         fault_pairs_.emplace(seed_, shape(), world, span);
     }
     watches_steps_ = true;
@@ -194,7 +196,8 @@ void PacedAdversary::OnWindow(const WindowStart& start, FaultState& faults) {
     // A lock that expires during a stop does harm only if another node is well enough to take it.
     const bool is_only_aimed = strategy_ == Strategy::kSprints && server_faults_.has_value() &&
                                !server_faults_->empty() &&
-                               Chance(SubKey(seed_, "only aimed faults"), kMillion / 2);
+                               (server_faults_->has_long_stalls() ||
+                                Chance(SubKey(seed_, "only aimed faults"), kMillion / 2));
     SetInner(NewAdversary(strategy_, std::span<const LayoutRole>()));
     if (!is_only_aimed) StartInner(seed_, nominal);
   }

@@ -35,12 +35,14 @@ bool SameAmounts(const F& a, const F& b) {
 }  // namespace
 
 void fault::RandomStalls::Apply(FaultState& state) const {
-  for (const NodeId node : nodes) state.Stall({node, salt});
+  for (const NodeId node : nodes) state.Stall({node, salt, "", once.value_or(Duration())});
 }
 std::vector<fault::RandomStalls> fault::RandomStalls::In(const FaultState& state) {
   std::vector<RandomStalls> found;
   for (const NodeStall& one : state.stalls()) {
-    if (one.site.empty()) found.push_back({{one.node}, one.salt});
+    if (!one.site.empty()) continue;
+    found.push_back(
+        {{one.node}, one.salt, one.by > Duration() ? std::optional(one.by) : std::nullopt});
   }
   return found;
 }

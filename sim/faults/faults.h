@@ -435,11 +435,14 @@ struct RandomStalls {  // threads of the nodes stall where and when `salt` says,
   static constexpr std::string_view kName = "random-stalls";
   std::vector<NodeId> nodes;
   std::int64_t salt = 1;
-  STAMPEDE_FIELDS(RandomStalls, nodes, salt)
+  std::optional<Duration> once = {};  // only one thread stalls, for this long and soon
+  STAMPEDE_FIELDS(RandomStalls, nodes, salt, once)
 
   void Apply(FaultState& state) const;
   static std::vector<RandomStalls> In(const FaultState& state);
-  bool IsValid() const { return salt > 0; }
+  bool IsValid() const {
+    return salt > 0 && (!once.has_value() || (*once > Duration() && IsDelay(*once)));
+  }
 };
 
 // Each thread that reaches `site` stalls for `by`. With `hit` only one at a time does: the one that

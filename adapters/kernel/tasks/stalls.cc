@@ -86,6 +86,16 @@ void Stalls::Follow(const StallPlan& plan, LocalTime now) {
   if (random_.salt == 0) return;
   if (old_salt == 0) ++version_;
   key_ = Mix(settings_.start, static_cast<std::uint64_t>(random_.salt));
+  if (random_.by > Duration()) {
+    if (random_.salt == old_salt) return;
+    // The decision whether to accept a request comes early in the work that it causes.
+    constexpr std::int64_t kMaxSitesToPass = 127;
+    sites_to_pass_ = LogBetween(key_, 8, kMaxSitesToPass);
+    spent_.clear();
+    for (auto& [code, file] : files_) file.has_random_sites = false;
+    ++version_;
+    return;
+  }
   if (!is_later) return;
   for (const Site& site : std::exchange(to_repeat_, {})) Arm(site);
   // A stall makes a later moment, so a moment must bring back less than one site.
@@ -122,9 +132,12 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   const bool is_own = is_program || code.path().starts_with("/project/");
   if (is_own && (HidesMostCode(code) || (is_program && code.HidesMain())))
     settings_.on_file_without_sites(code.path());
-  const std::size_t most = aims_at_mapped_file_ ? 32'000 : is_own ? 8'000 : 1'000;
-  const bool takes_accesses = aims_at_mapped_file_ || StyleOf(key_, kAtAccesses, 2) == 0;
-  const bool takes_go = StyleOf(key_, kInGoItself, 8) == 0;
+  // A single stall counts the calls that run, so it needs them all.
+  const bool is_single = random_.by > Duration();
+  const std::size_t most = aims_at_mapped_file_ || is_single ? 32'000 : is_own ? 8'000 : 1'000;
+  const bool takes_accesses =
+      !is_single && (aims_at_mapped_file_ || StyleOf(key_, kAtAccesses, 2) == 0);
+  const bool takes_go = !is_single && StyleOf(key_, kInGoItself, 8) == 0;
   const auto is_taken = [&](const CodeFile::Function& function) {
     if (code.IsOfLinker(function) || code.IsOfSanitizer(function)) return false;
     if (!code.IsOfGoItself(function)) return true;
@@ -139,9 +152,9 @@ void Stalls::ChooseSites(File& file, bool is_program) {
   std::vector<std::size_t> groups((functions.size() + kNeighbours - 1) / kNeighbours);
   // A linker puts the program's own objects before those of static libraries, the C library too.
   constexpr std::size_t kLeastGroups = 8;
-  if (const std::uint64_t front = StyleOf(key_, kInFront, 6); front > 2 && !aims_at_mapped_file_ &&
-                                                              groups.size() > kLeastGroups &&
-                                                              !functions.back().in_go.has_value())
+  if (const std::uint64_t front = StyleOf(key_, kInFront, 6);
+      front > 2 && !aims_at_mapped_file_ && !is_single && groups.size() > kLeastGroups &&
+      !functions.back().in_go.has_value())
     groups.resize(std::max(groups.size() >> front, kLeastGroups));
   std::iota(groups.begin(), groups.end(), 0);
   for (std::size_t sites = 0, seen = 0; !groups.empty() && sites < most && seen < 16 * most;
@@ -155,7 +168,7 @@ void Stalls::ChooseSites(File& file, bool is_program) {
         ++seen;
         if (one.kind != kCall && one.kind != kLock && (one.kind != kAccess || !takes_accesses))
           continue;
-        if (one.kind == kCall && aims_at_mapped_file_) continue;
+        if (one.kind == kCall && aims_at_mapped_file_ && !is_single) continue;
         const Site site = {&code, function.begin + one.offset};
         states_[site].byte = one.first;
         Arm(site);
@@ -240,7 +253,13 @@ std::optional<Duration> Stalls::Reach(Site site, bool is_alone,
           Next(std::uint64_t{1} << StyleOf(key_, kOfSharedSites, 3)) == 0 && touches_mapped_file();
       state.repeats = kMaxRepeats;
     }
-    if (state.is_armed) length = ReachAtRandom(site, state, !is_alone);
+    if (state.is_armed) {
+      length = random_.by > Duration() ? ReachForSingleStall(site, state, !is_alone)
+                                       : ReachAtRandom(site, state, !is_alone);
+    }
+    if (length.has_value()) ReportHitInStep(FaultHit::kStall);
+    if (length.has_value() && settings_.names_random)
+      settings_.on_stall({random_.salt, NameOf(site), *length, state.hits});
   }
   state.stalled += length.has_value() ? 1 : 0;
   return length;
@@ -256,12 +275,15 @@ std::optional<Duration> Stalls::ReachAtRandom(Site site, State& state, bool stal
   const bool repeats = state.repeats > 0;
   state.repeats -= repeats ? 1 : 0;
   (repeats ? to_repeat_ : spent_).push_back(site);
-  const std::optional<Duration> length =
-      stalls && state.stalled == 0 ? DrawLength(/*prefers_short=*/!repeats) : std::nullopt;
-  if (length.has_value()) ReportHitInStep(FaultHit::kStall);
-  if (length.has_value() && settings_.names_random)
-    settings_.on_stall({random_.salt, NameOf(site), *length, state.hits});
-  return length;
+  return stalls && state.stalled == 0 ? DrawLength(/*prefers_short=*/!repeats) : std::nullopt;
+}
+
+std::optional<Duration> Stalls::ReachForSingleStall(Site site, State& state, bool stalls) {
+  state.has_run = true;
+  state.is_armed = false;
+  spent_.push_back(site);
+  if (!stalls || site.first == nullptr || --sites_to_pass_ != 0) return std::nullopt;
+  return random_.by;
 }
 
 // Some thread stalls for at most a third of the time, after a first timeout that is free. Without

@@ -29,7 +29,8 @@
 
 namespace stampede::kernel {
 
-// Stalls at a site, as a scenario names them; without a site, random ones.
+// Stalls at a site, as a scenario names them; without a site, random ones. With `by`, there is only
+// one random stall, of that length and at one of the next sites that run.
 struct StallRule {
   std::int64_t salt = 0;
   std::string site = {};
@@ -113,6 +114,7 @@ class Stalls {
   void Arm(Site site);
   void ChooseSites(File& file, bool is_program);
   std::optional<Duration> ReachAtRandom(Site site, State& state, bool stalls);
+  std::optional<Duration> ReachForSingleStall(Site site, State& state, bool stalls);
   std::optional<Duration> DrawLength(bool prefers_short);
 
   const Settings settings_;
@@ -125,6 +127,7 @@ class Stalls {
   StallRule random_;
   std::uint64_t key_ = 0;
   std::uint64_t draws_ = 0;
+  std::int64_t sites_to_pass_ = 0;  // before the one stall of a rule that gives its length
   std::vector<Site> spent_;
   std::vector<Site> to_repeat_;
   bool aims_at_mapped_file_ = false;

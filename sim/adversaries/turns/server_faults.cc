@@ -24,6 +24,22 @@ std::uint8_t TypeOfData(const Vocabulary& words) {
                                    words.messages.begin());
 }
 
+// The node is cut off from its peers for the first half of the stall. Clients reach only that node,
+// so the new leader writes little, and no snapshot repairs the damage.
+void AddLongStall(const NodeStall& stall, Duration left, FaultState& faults) {
+  const bool is_cut_off = left * 2 > stall.by;
+  if (is_cut_off) faults.Stall(stall);
+  const std::size_t replicas = faults.slots().replicas;
+  for (std::size_t one = 0; one < replicas; ++one) {
+    for (std::size_t other = one + 1; other < faults.nodes(); ++other) {
+      const bool has_victim = one == stall.node.index() || other == stall.node.index();
+      if (other < replicas ? !has_victim || !is_cut_off : has_victim) continue;
+      faults.Cut(one, other);
+      faults.Cut(other, one);
+    }
+  }
+}
+
 }  // namespace
 
 ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world,
@@ -55,6 +71,22 @@ ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const An
   stops_at_ = world.now() + Duration(span.microseconds() / 4);
 }
 
+bool ServerFaults::ChooseLongStalls(const AnyWorld& world) {
+  const auto is_exposed = [this](NodeId node) {
+    return MayInject(shape_, FaultKind::kStall, node) &&
+           MayInject(shape_, FaultKind::kPartition, node);
+  };
+  if (shape_.replicas < 3 || shape_.clients == 0 || !shape_.sockets ||
+      shape_.faults.RateOf(FaultKind::kStall) == 0U ||
+      !std::ranges::all_of(ReplicaSet::First(shape_.replicas), is_exposed) ||
+      !Chance(SubKey(key_, "long stalls"), kMillion / 4))
+    return false;
+  kinds_ = {FaultKind::kStall};
+  stops_early_.reset();
+  PlanNext(world.now());
+  return true;
+}
+
 bool MayInject(const SwarmShape& shape, FaultKind kind, NodeId node) {
   if (node.is_client() || !shape.faults.Allows(kind)) return false;
   if (shape.spared != nullptr && shape.spared[node.index()].Has(kind)) return false;
@@ -73,8 +105,46 @@ void ServerFaults::PlanNext(Time after) {
   steps_to_skip_ = draw.Uniform("skip", 0, 11);
 }
 
+// Chooses the leader as the victim, when a client sends a request.
+void ServerFaults::AimAtLeader(const AnyWorld& world) {
+  ReplicaSet receivers;
+  for (const Effect& effect : world.nodes().turn().effects()) {
+    if (effect.kind == EffectKind::kSend && effect.which == data_type_ && !effect.to.is_client())
+      receivers.Add(effect.to);
+  }
+  if (!world.latest_node().is_client()) {
+    if (receivers.size() > 1) leader_ = world.latest_node();
+  } else if (!receivers.empty() && leader_.has_value() && world.IsUp(*leader_)) {
+    victim_ = leader_;
+  }
+}
+
+// A leader accepts a request, and one of its threads stalls early in that work. The others elect a
+// new leader while the node is cut off. The node hears of that, and only then does the thread go on
+// (hashicorp/raft, issue 695).
+void ServerFaults::BeginLongStall(CheckedRun& run, Counter count) {
+  const AnyWorld& world = run.world();
+  const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
+  const NodeStall stall{.node = *victim_,
+                        .salt = draw.Uniform("salt", 1, kMillion),
+                        .by = shape_.timeout * draw.Uniform("timeouts", 8, 12)};
+  episodes_.push_back({FaultKind::kStall, *victim_, world.now() + stall.by, false, stall});
+  count(FaultKind::kStall);
+  count(FaultKind::kPartition);
+  FaultState faults = world.faults();
+  faults.ClearJumps();
+  faults.Stall(stall);
+  run.Do(ChangeFaults{std::move(faults)});
+  leader_.reset();
+  PlanNext(episodes_.back().until);
+}
+
 bool ServerFaults::OnStep(const AnyWorld& world, CrashPoint& crash, Counter count) {
   if (!due_.has_value() || world.now() < *due_ || victim_.has_value()) return false;
+  if (kind_ == FaultKind::kStall) {
+    AimAtLeader(world);
+    return false;
+  }
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
   const std::span<const Effect> effects = world.nodes().turn().effects();
   std::vector<std::uint32_t> sends;
@@ -151,6 +221,7 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
   AnyWorld& world = run.world();
   if (filling_.has_value()) FollowFilling(world);
   if (!victim_.has_value()) return;
+  if (kind_ == FaultKind::kStall) return BeginLongStall(run, count);
   const std::int64_t timeout = shape_.timeout.microseconds();
   const internal::NamedDraws draw = internal::NamedDraws(key_).At(number_);
   // Buffers take long to fill, and a lease may last many timeouts.
@@ -184,6 +255,10 @@ void ServerFaults::Direct(CheckedRun& run, Counter count) {
 void ServerFaults::OnWindow(Time now, FaultState& faults) const {
   for (const Episode& episode : episodes_) {
     if (now >= episode.until) continue;
+    if (episode.kind == FaultKind::kStall) {
+      AddLongStall(episode.stall, episode.until - now, faults);
+      continue;
+    }
     SetServerFault(episode.kind, faults.node(episode.node.index()));
     faults.node(episode.node.index()).full_buffers |= episode.fills_buffers;
   }

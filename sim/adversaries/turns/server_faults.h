@@ -22,6 +22,11 @@ class ServerFaults {
   // The run has faults for `span` from now on.
   ServerFaults(std::uint64_t seed, const SwarmShape& shape, const AnyWorld& world, Duration span);
 
+  // In some runs of a cluster, makes long stalls the only episodes, and returns true. They need a
+  // cluster that is healthy otherwise.
+  bool ChooseLongStalls(const AnyWorld& world);
+  bool has_long_stalls() const { return kind_ == FaultKind::kStall; }
+
   bool empty() const { return kinds_.empty(); }
   bool IsActive(Time now) const { return !episodes_.empty() && now < episodes_.back().until; }
   // Call it once, when the run is due to heal. Returns whether it must go on until a connection to
@@ -42,6 +47,7 @@ class ServerFaults {
     NodeId node;
     Time until;
     bool fills_buffers = false;
+    NodeStall stall = {};  // of kStall: it lasts as long as the episode
   };
 
   // A stop that lasts until a connection to its node is full.
@@ -54,6 +60,8 @@ class ServerFaults {
   };
 
   void PlanNext(Time after);
+  void AimAtLeader(const AnyWorld& world);
+  void BeginLongStall(CheckedRun& run, Counter count);
   void BeginFilling(const AnyWorld& world, Duration then_lasts);
   void FollowFilling(const AnyWorld& world);
   std::optional<NodeId> VictimOfLasting(FaultKind kind) const;
@@ -75,6 +83,7 @@ class ServerFaults {
   std::optional<Time> due_;
   std::int64_t steps_to_skip_ = 0;  // of those that send data, once it is due
   std::optional<NodeId> victim_;
+  std::optional<NodeId> leader_;  // the latest replica that has sent to several others at once
 };
 
 }  // namespace stampede
