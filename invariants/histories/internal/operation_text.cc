@@ -57,7 +57,7 @@ std::string ShowStep(const History& history, const TxnStep& step) {
 // The answer of a transaction: the values that its reads returned.
 std::string ShowAnswers(const History& history, const Event& event) {
   const std::vector<TxnStep>& steps = history.transactions[event.a];
-  if (steps[0].function == Function::kCas) return event.done ? "ok" : "differed";
+  if (steps[0].function == Function::kCas) return event.done ? "ok" : "no match";
   if (steps.size() == 1 && steps[0].function == Function::kRead) {
     return ShowValue(history, steps[0].a);
   }
@@ -137,7 +137,7 @@ std::string ShowAnswer(ModelKind model, const History& history, const Event& eve
     if (!event.done) return "failed" + (value.empty() ? "" : " " + Shortened(value));
     return value.empty() || value == "null" ? "ok" : Shortened(value);
   }
-  if (event.function == Function::kCas) return event.done ? "ok" : "differed";
+  if (event.function == Function::kCas) return event.done ? "ok" : "no match";
   if (event.function == Function::kTxn) return ShowAnswers(history, event);
   if (!Observes(history, event)) return "ok";
   if (IsList(model, event.function)) return ShowList(history, event.a);

@@ -37,21 +37,7 @@ void Reword(ExplainedOperation& one, const std::string& text, const std::string&
   one.answer = answer;
 }
 
-// The checker says "differed" of each failed cas, also if the key had no value that could differ.
-void RewordFailedCas(Explanation& explanation) {
-  const std::string differed = "differed";
-  for (ExplainedOperation& one : explanation.operations) {
-    if (one.answer == differed) Reword(one, one.text, "failed", explanation);
-  }
-  if (explanation.could != std::vector{differed}) return;
-  explanation.could = {"failed"};
-  for (std::string& why : explanation.why) {
-    absl::StrReplaceAll({{"have been differed", "have failed"}}, &why);
-  }
-}
-
-Json KeyOf(Explanation explanation, const Placing& place) {
-  RewordFailedCas(explanation);
+Json KeyOf(const Explanation& explanation, const Placing& place) {
   Json operations = Json::array();
   for (const ExplainedOperation& one : explanation.operations) {
     const Place call = place(one.call, one.call_line);
@@ -78,7 +64,7 @@ Json PlainKey(const KeyReport& key) {
   for (const std::string& state : key.finals.states) {
     plain.before += (plain.before.empty() ? "" : " or ") + state;
   }
-  Json json = KeyOf(std::move(plain), {});
+  Json json = KeyOf(plain, {});
   json["misfit"] = -1;
   return json;
 }
