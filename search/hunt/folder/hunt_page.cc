@@ -1,14 +1,13 @@
 #include "stampede/hunt/folder/hunt_page.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "stampede/core/text/json.h"
 #include "stampede/hunt/files/files.h"
+#include "stampede/hunt/runs/demands.h"
 #include "stampede/replay/report/page.h"
 #include "stampede/sim/faults/fault_kinds.h"
 
@@ -32,29 +31,6 @@ Json FactsOf(const HuntSummary& merged) {
   add("builds", std::to_string(merged.builds.size()));
   add("version", merged.hunt.stampede);
   return facts;
-}
-
-// A fault that has occurred, is counted under its own name, and includes `fault`; "" if none has.
-std::string_view FaultThatIncludes(std::string_view fault, const std::vector<NamedTally>& faults) {
-  using enum FaultKind;
-  constexpr auto kPartAndWhole = std::to_array<std::pair<FaultKind, FaultKind>>({
-      {kRestart, kTargetedCrash},
-      {kRestart, kUpgrade},
-      {kPartition, kFlappingPartition},
-      {kPartition, kLastingIsolation},
-      {kOneWayPartition, kLastingOneWayIsolation},
-      {kCutLink, kLastingCuts},
-      {kPause, kLastingPause},
-      {kSlowNode, kLastingSlowNode},
-      {kClockDrift, kLastingDrift},
-      {kDrop, kLastingLoss},
-  });
-  for (const auto& [part, whole] : kPartAndWhole) {
-    if (EnumName(part) != fault) continue;
-    const auto found = std::ranges::find(faults, EnumName(whole), &NamedTally::name);
-    if (found != faults.end() && found->tally.times > 0) return EnumName(whole);
-  }
-  return "";
 }
 
 Json CoverageOf(const HuntState& state) {

@@ -1,6 +1,7 @@
 #include "stampede/hunt/runs/demands.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <set>
 
@@ -116,13 +117,37 @@ std::vector<std::string> NeverCameUp(const std::vector<std::string>& names,
   return never;
 }
 
+std::string_view FaultThatIncludes(std::string_view fault, const std::vector<NamedTally>& faults) {
+  using enum FaultKind;
+  constexpr auto kPartAndWhole = std::to_array<std::pair<FaultKind, FaultKind>>({
+      {kRestart, kTargetedCrash},
+      {kRestart, kUpgrade},
+      {kPartition, kFlappingPartition},
+      {kPartition, kLastingIsolation},
+      {kOneWayPartition, kLastingOneWayIsolation},
+      {kCutLink, kLastingCuts},
+      {kPause, kLastingPause},
+      {kSlowNode, kLastingSlowNode},
+      {kClockDrift, kLastingDrift},
+      {kDrop, kLastingLoss},
+  });
+  for (const auto& [part, whole] : kPartAndWhole) {
+    if (EnumName(part) != fault) continue;
+    const auto found = std::ranges::find(faults, EnumName(whole), &NamedTally::name);
+    if (found != faults.end() && found->tally.times > 0) return EnumName(whole);
+  }
+  return "";
+}
+
 std::vector<std::string> NeverCameUp(const NamedTotals& totals,
                                      const std::vector<std::string>& possible_faults) {
   std::vector<std::string> names;
   for (const auto* tallies : {&totals.marks, &totals.received}) {
     for (const NamedTally& each : *tallies) names.push_back(each.name);
   }
-  names.insert(names.end(), possible_faults.begin(), possible_faults.end());
+  for (const std::string& fault : possible_faults) {
+    if (FaultThatIncludes(fault, totals.faults).empty()) names.push_back(fault);
+  }
   return NeverCameUp(names, totals);
 }
 

@@ -42,6 +42,8 @@ absl::StatusOr<std::vector<std::string>> ParseRequired(
 // The `names` that never occurred, such as "snapshot to a laggard (at most 42 of 100)".
 std::vector<std::string> NeverCameUp(const std::vector<std::string>& names,
                                      const NamedTotals& totals);
+// A fault that has occurred, is counted under its own name, and includes `fault`; "" if none has.
+std::string_view FaultThatIncludes(std::string_view fault, const std::vector<NamedTally>& faults);
 // The marks, message types and possible faults that never occurred.
 std::vector<std::string> NeverCameUp(const NamedTotals& totals,
                                      const std::vector<std::string>& possible_faults);
