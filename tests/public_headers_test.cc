@@ -102,7 +102,7 @@ void ExpectOnlyListedHeaders(const std::string& path, HeaderSet (*find)(std::str
 
 TEST(PublicHeaders, ExistAndAreFew) {
   const HeaderSet listed = ListedHeaders();
-  EXPECT_THAT(listed, testing::SizeIs(testing::AllOf(testing::Ge(30), testing::Le(90))));
+  EXPECT_THAT(listed, testing::SizeIs(testing::AllOf(testing::Ge(30), testing::Le(89))));
   for (const std::string& header : listed) {
     EXPECT_TRUE(std::filesystem::exists(InTree("/include/" + header))) << header;
   }

@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
-#include "stampede/scenarios/scenario_result.h"
 #include "stampede/testing/gtest.h"
 
 STAMPEDE_DECLARE_DRIVER(HotStuff);  // stampede_add_protocol compiles it

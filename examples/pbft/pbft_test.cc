@@ -4,8 +4,8 @@
 #include <string>
 
 #include "stampede/hunt/findings/shrink_within.h"
+#include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/scenarios/scenario.h"
-#include "stampede/scenarios/scenario_result.h"
 #include "stampede/testing/gtest.h"
 
 STAMPEDE_DECLARE_DRIVER(Pbft);  // stampede_add_protocol compiles it
