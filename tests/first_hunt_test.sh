@@ -28,8 +28,15 @@ grep -q VIOLATION replay.txt
 "$first" run "scenarios/vsr/long-pause.json" >/dev/null
 [[ ! -e built ]]
 
+for help in --help -h help "help report" "report --help" "hunt raft --help"; do
+  "$first" $help >help.txt 2>/dev/null
+  grep -q Usage help.txt
+  [[ ! -e built ]]
+done
+
 for other in "run scenarios/abd" "replay 1 --protocol=raft" "hunt abd --runs 20"; do
-  "$first" $other >/dev/null
+  "$first" $other >/dev/null 2>said.txt
+  head -n 1 said.txt | grep -q 'Building it'
   rm built
 done
 

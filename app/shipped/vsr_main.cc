@@ -28,10 +28,24 @@ std::vector<const char*> whole_command = {
     R"(cmake --build "$0" --target stampede >&2 || exit 2; exec "$0/cli/stampede" "$@")",
     STAMPEDE_BUILD_DIR};
 
+bool asks_for_help = false;  // which must not start a long build
+
 [[noreturn]] void HandOver() {
+  std::fputs("stampede: this needs the whole command. Building it once takes several minutes.\n",
+             stderr);
   execv("/bin/sh", const_cast<char* const*>(whole_command.data()));
   std::perror("/bin/sh");
   std::_Exit(internal::kBadInput);
+}
+
+CommandWork StandIn(const char* name, const CommandContext& context) {
+  if (!asks_for_help) HandOver();
+  if (std::ranges::count(context.typed, name) > 0) {
+    std::fprintf(stderr,
+                 "stampede: `%s` is built when you first use it. docs/flags.md has its options.\n",
+                 name);
+  }
+  return {};
 }
 
 bool IsOfOtherProtocol(const std::string& file) {
@@ -61,9 +75,9 @@ bool NeedsWholeCommand(const std::string& word) {
 // These stand in for what is not linked; a linked command replaces its weak one. A command hands
 // over before it parses its options, and a hunt with --out or a file before it prints or writes
 // anything.
-#define STAMPEDE_HAND_OVER(group, name, function, help)                    \
-  [[gnu::weak]] CommandWork function(Subcommand&, const CommandContext&) { \
-    HandOver();                                                            \
+#define STAMPEDE_HAND_OVER(group, name, function, help)                            \
+  [[gnu::weak]] CommandWork function(Subcommand&, const CommandContext& context) { \
+    return StandIn(name, context);                                                 \
   }
 STAMPEDE_COMMANDS(STAMPEDE_HAND_OVER)
 
@@ -94,7 +108,14 @@ absl::StatusOr<FindingPage> PageOfFinding(const FindingReport&, const ProtocolDr
 
 int main(int argc, char** argv) {
   stampede::whole_command.insert(stampede::whole_command.end(), argv + 1, argv + argc + 1);
-  if (argc > 2 && std::any_of(argv + 2, argv + argc, stampede::NeedsWholeCommand))
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  stampede::asks_for_help =
+      words.empty() || words[0] == "help" ||
+      std::any_of(words.begin(), std::ranges::find(words, "--"), [](const std::string& word) {
+        return word == "-h" || word == "--help" || word == "--help-all";
+      });
+  if (!stampede::asks_for_help && argc > 2 &&
+      std::any_of(argv + 2, argv + argc, stampede::NeedsWholeCommand))
     stampede::HandOver();
   stampede::ProtocolRegistry protocols;
   protocols.Add(stampede::NewProtocolDriver<stampede::Vsr>());

@@ -278,8 +278,8 @@ CommandWork HuntCommand(Subcommand& command, const CommandContext& context) {
   AddLongHunts(command, *options);
   if (context.takes_node) AddMaelstromOptions(command);
   options->children.AddTo(command);
-  command.Usual({"--runs", "--for", "--seed", "--jobs", "--replicas", "--clients", "--set",
-                 "--defect", "--keep-going", "--baseline", "--out", "--format"});
+  command.Usual({"--runs", "--for", "--seed", "--jobs", "--replicas", "--defect", "--keep-going",
+                 "--baseline", "--out", "--faults", "--coverage", "--in-process"});
   NoteWhatHasNoEffect(command, *options);
   return {.run = [options] { return RunHunt(*options); },
           .check = [options] { return CheckHuntArguments(*options); },
