@@ -527,8 +527,8 @@ TEST(Story, TellsWhatHappensBetweenSteps) {
         "ends: cut r0->r2", "r2  crashes, and its last write is torn", "boot#2 r2", "boot#1 r0"}) {
     EXPECT_THAT(run.err, HasSubstr(line));
   }
-  const std::string last = run.out.substr(run.out.find("The last events before that:"));
-  EXPECT_THAT(last, AllOf(HasSubstr("r2  crashes"), HasSubstr("boot#2 r2")));
+  const std::string last = run.out.substr(run.out.find("seen after step"));
+  EXPECT_THAT(last, AllOf(HasSubstr("r2   crashes"), HasSubstr("restart -> Recovery")));
 }
 
 TEST(Break, NeedsADebugger) {

@@ -17,7 +17,7 @@ namespace stampede::report {
 // The number of steps in a block of details; see data.ts.
 inline constexpr std::uint64_t kStepsInBlock = 256;
 
-// Keeps what the timeline folds or only counts: every step, message and fault.
+// Keeps what the timeline leaves out: every step, message and fault.
 class ReportRecorder final : public TimelineRecorder {
  public:
   // Details and states are kept from step `details_from` on. `steps` is the length of the run, if

@@ -30,7 +30,7 @@ struct ReadingCost {
   friend auto operator<=>(const ReadingCost&, const ReadingCost&) = default;
 
   // For the choice between forms of a scenario: its actions and the rows of its timeline together.
-  // A timeline folds a long run, so further steps cost nothing there, but each action is still
+  // A timeline has a limit on rows, so further steps cost nothing there, but each action is still
   // read.
   std::uint64_t Total() const;
 };
