@@ -103,7 +103,7 @@ Json SchemaOf(const std::vector<LinkPattern>&) {
 Json SchemaOf(const std::vector<std::vector<NodeId>>&) {
   return {{"$ref", "#/definitions/groups"}};
 }
-Json SchemaOf(Duration) {
+Json SchemaOf(std::optional<Duration>) {
   return {{"$ref", "#/definitions/span"}};
 }
 Json SchemaOf(std::optional<std::int64_t>) {
