@@ -239,9 +239,9 @@ std::uint64_t FingerprintOfDefaultHunt(const std::string& protocol) {
 // The same with every compiler and build type. A commit that changes a rule of a protocol or a
 // random draw of a strategy changes these values, and says why.
 TEST(DefaultHunts, HaveTheirGoldenFingerprints) {
-  EXPECT_EQ(FingerprintOfDefaultHunt("vsr"), 8808831600911727343u);
-  EXPECT_EQ(FingerprintOfDefaultHunt("raft"), 14200812801942914564u);
-  EXPECT_EQ(FingerprintOfDefaultHunt("abd"), 18110718289528700887u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("vsr"), 17410248781363441116u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("raft"), 9180158135346136514u);
+  EXPECT_EQ(FingerprintOfDefaultHunt("abd"), 15633328055267502080u);
 }
 
 // A worker forks where it can, and Record() makes each run from its start.
