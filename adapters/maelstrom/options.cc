@@ -150,7 +150,7 @@ std::vector<Word> SplitCommand(const std::string& command) {
 }
 
 // Nodes start in a folder of their own, so each word that names a file becomes an absolute path,
-// unless it is in double quotes.
+// unless it is an argument in double quotes.
 // The project is the current folder if the first such file is below it, or else that file's folder.
 // An interpreter that nodes can read anyway does not count for that.
 Words CommandOf(const std::string& command, fs::path& project, const Words& paths) {
@@ -163,7 +163,7 @@ Words CommandOf(const std::string& command, fs::path& project, const Words& path
   const fs::path here = fs::current_path(error);
   for (const Word& one : typed) {
     std::string& word = words.emplace_back(one.text);
-    if (one.is_quoted || !fs::is_regular_file(word, error)) continue;
+    if ((one.is_quoted && &one != &typed.front()) || !fs::is_regular_file(word, error)) continue;
     // Python finds its packages by the path of the link that started it.
     if (const fs::path link = (here / word).lexically_normal();
         binaries::IsInterpreter(link.filename()) && link.parent_path().filename() == "bin" &&

@@ -118,9 +118,9 @@ std::optional<CrashPoint> SeededAdversary::RestartWhileIdle(AnyWorld& world) {
   const internal::NamedDraws draw =
       internal::NamedDraws(SubKey(world.settings().entropy_salt, "idle restart")).At(world.steps());
   const FaultChoice& faults = world.settings().faults;
-  if (!faults.Allows(FaultKind::kRestart) || faults.RateOf(FaultKind::kRestart) == 0U ||
-      !draw.Flip("on", kMillion / 3))
-    return std::nullopt;
+  const std::uint32_t chance =
+      std::min(kMillion / 3, faults.RateOf(FaultKind::kRestart).value_or(kMillion));
+  if (!faults.Allows(FaultKind::kRestart) || !draw.Flip("on", chance)) return std::nullopt;
   const std::int64_t timeout = std::min(world.nodes().Timeout(), kMaxInterval).microseconds();
   const auto replica = static_cast<std::uint16_t>(Below(draw.Bits("node"), world.slots().replicas));
   CrashPoint crash{.node = NodeId::Replica(replica),

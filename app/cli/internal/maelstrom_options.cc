@@ -1,6 +1,7 @@
 #include "stampede/cli/internal/maelstrom_options.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <string_view>
 
@@ -190,6 +191,10 @@ void SpellTestAsHunt(std::vector<std::string>& words, std::size_t at,
   given.values.insert({{"--workload", "lin-kv"}, {"--nemesis", "none"}, {"--time-limit", "60"}});
   if (!HasOption(hunt, "--runs") && !HasOption(hunt, "--for") && !HasOption(hunt, "--timeout"))
     hunt.insert(hunt.end(), {"--for", given.values["--time-limit"] + "s"});
+  std::error_code error;
+  if (!arguments.empty() && given.command.find(' ') != std::string::npos &&
+      std::filesystem::is_regular_file(given.command, error))
+    given.command = internal::Quoted(given.command);
   hunt.insert(hunt.end(), {given.option, given.command + arguments});
   for (const auto& [name, value] : given.values) hunt.insert(hunt.end(), {name, value});
   // TakeFrom() gives the note again.

@@ -1,6 +1,7 @@
 #include "stampede/sim/adversaries/turns/server_faults.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "stampede/core/process/fault_hits.h"
@@ -72,9 +73,11 @@ ServerFaults::ServerFaults(std::uint64_t seed, const SwarmShape& shape, const An
 }
 
 bool ServerFaults::ChooseLongStalls(const AnyWorld& world) {
+  // A system with a watchdog, or that otherwise assumes no long pauses, has switched those off.
   const auto is_exposed = [this](NodeId node) {
-    return MayInject(shape_, FaultKind::kStall, node) &&
-           MayInject(shape_, FaultKind::kPartition, node);
+    using enum FaultKind;
+    return std::ranges::all_of(std::array{kStall, kPause, kStop, kPartition},
+                               [&](FaultKind kind) { return MayInject(shape_, kind, node); });
   };
   if (shape_.replicas < 3 || shape_.clients == 0 || !shape_.sockets ||
       shape_.faults.RateOf(FaultKind::kStall) == 0U ||
@@ -105,7 +108,8 @@ void ServerFaults::PlanNext(Time after) {
   steps_to_skip_ = draw.Uniform("skip", 0, 11);
 }
 
-// Chooses the leader as the victim, when a client sends a request.
+// Chooses the leader as the victim, when a client sends a request. If no node
+// broadcasts, as in a chain, it takes the receiver of the request.
 void ServerFaults::AimAtLeader(const AnyWorld& world) {
   ReplicaSet receivers;
   for (const Effect& effect : world.nodes().turn().effects()) {
@@ -114,8 +118,10 @@ void ServerFaults::AimAtLeader(const AnyWorld& world) {
   }
   if (!world.latest_node().is_client()) {
     if (receivers.size() > 1) leader_ = world.latest_node();
-  } else if (!receivers.empty() && leader_.has_value() && world.IsUp(*leader_)) {
-    victim_ = leader_;
+  } else if (!receivers.empty() &&
+             (leader_.has_value() || world.now() > due_.value_or(Time()) + shape_.timeout * 2)) {
+    const NodeId node = leader_.value_or(*receivers.begin());
+    if (world.IsUp(node)) victim_ = node;
   }
 }
 

@@ -250,6 +250,8 @@ def test_words_after_two_dashes_stay_as_typed(tmp_path):
     (tmp_path / "node").chmod(0o755)
     said = stampede("test", "-w", "echo", "--bin", "./node", "data", "--", *words, cwd=tmp_path)[1]
     assert "</project/data>" + "".join(f"<{word}>" for word in words) in said, said
+    (tmp_path / "node").rename(tmp_path / "my node")
+    assert "<a>" in stampede("test", "-w", "echo", "--bin", "./my node", "--", "a", cwd=tmp_path)[1]
 
 
 def test_an_option_without_a_meaning_says_so():
