@@ -36,14 +36,22 @@ DriverAct RecordedDriver::Next(CheckedRun& run) {
   const bool early = diverged_ ? after_input != 0 && !taken_.contains(after_input)
                                : run.steps() < recorded.after_step;
   const Time end = early ? recorded.at + Microseconds(1) : recorded.at;
-  // A run that was healed by hand may end long before the recorded one has finished idling.
-  const bool is_moot = run.healed() && std::holds_alternative<HealAll>(recorded.command);
+  // A run that was healed by hand may end long before the recorded one has finished idling. It does
+  // not get the crashes that came before the recorded healing either.
+  const auto heals = [](const PlacedCommand& one) {
+    return std::holds_alternative<HealAll>(one.recorded.command);
+  };
+  const auto rest = recording_->commands.begin() + static_cast<std::ptrdiff_t>(next_);
+  const bool is_moot =
+      run.healed() && (heals(*rest) || (std::holds_alternative<CrashNode>(recorded.command) &&
+                                        std::any_of(rest, recording_->commands.end(), heals)));
   if (!is_moot && run.now() < end && run.AdvanceBefore(end)) return DriverAct::kActed;
   ++next_;
   const auto* change = std::get_if<ChangeFaults>(&recorded.command);
-  const bool did = change == nullptr
-                       ? run.Do(recorded.command)
-                       : run.Do(ChangeFaults{RecordedAdversaryOf(run).OnChange(change->faults)});
+  const bool did =
+      !is_moot &&
+      (change == nullptr ? run.Do(recorded.command)
+                         : run.Do(ChangeFaults{RecordedAdversaryOf(run).OnChange(change->faults)}));
   if (!did) ++skipped_;
   return DriverAct::kActed;
 }

@@ -54,13 +54,13 @@ esac
 
 # What the hunt of the correct store prints on any machine. A commit that changes a value says why.
 case $way in
-  pure) golden='"fingerprint":"1074027831648300477"' ;;
-  hosted) golden='"fingerprint":"15811898265436326501"' ;;
-  unchanged) golden='"fingerprint":"15779394589428668864"' ;;
-  python) golden='"fingerprint":"3095897610117492560"' ;;
-  go) golden='"fingerprint":"12369679607552062463"' ;;
+  pure) golden='"fingerprint":"6845746406241945627"' ;;
+  hosted) golden='"fingerprint":"15215383053876913386"' ;;
+  unchanged) golden='"fingerprint":"2016112790520993631"' ;;
+  python) golden='"fingerprint":"2015466094036936547"' ;;
+  go) golden='"fingerprint":"3463934000381500148"' ;;
   # Their fingerprints cover system calls, which depend on the compiler and on the build of Python.
-  binary) golden='"events":67425,.*"virtual_microseconds":95572682,' ;;
+  binary) golden='"events":64250,.*"virtual_microseconds":94062268,' ;;
   maelstrom) golden='"events":58401,.*"virtual_microseconds":1033202915,' ;;
 esac
 
