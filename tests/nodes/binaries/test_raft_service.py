@@ -47,14 +47,17 @@ def test_a_long_stall_holds_one_thread_of_the_leader(project):
     steps += [{"invoke": {"type": "write", "key": "k0", "value": 1}}, {"run": "3s"}]
     scenario = {"version": 3, "protocol": "raft-service", "steps": steps, "expect": "pass"}
     (project / "stall.json").write_text(json.dumps(scenario))
-    code, said = stampede("replay", "--cluster=cluster.json", "stall.json", "--log=debug", cwd=project)
+    code, said = stampede(
+        "replay", "--cluster=cluster.json", "stall.json", "--log=debug", cwd=project
+    )
     assert code == 0 and re.findall(r"thread \d+ stalls for (\w+)", said) == ["2s"], said
 
 
 if count(False, True):
 
     @pytest.mark.parametrize(
-        "name", ["hung-leader", "unreachable-leader", "stuck-follower", "failed-sync", "heartbeat-race"]
+        "name",
+        ["hung-leader", "unreachable-leader", "stuck-follower", "failed-sync", "heartbeat-race"],
     )
     def test_a_scenario_of_the_correct_service_keeps_its_outcome(project, name):
         code, said = run(project, name)

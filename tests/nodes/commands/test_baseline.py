@@ -561,7 +561,7 @@ def test_compare_finds_nothing_between_equal_builds():
 
 
 def test_compare_names_what_a_defect_changes(tmp_path):
-    options = ["--defect=restart-forgets-the-lease", "--runs=20", "-o", tmp_path]
+    options = ["--defect=restart-forgets-the-lease", "--runs=20", "--seed=2", "-o", tmp_path]
     code, said = stampede("compare", "raft", *options, "--baseline", COMMAND)
     assert code == 1, said
     assert re.search(r"replica, on boot: no longer sets the timer `silence`; \d+ of 20 runs", said)
