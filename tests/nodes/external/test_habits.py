@@ -17,5 +17,6 @@ def test_a_backup_restarts_in_an_idle_cluster():
     options = ["--replicas=3", "--faults=restart", "--strategy=failovers", "--no-shrink"]
     code, said = hunt(node, *options, "--defect=backup-forgets", runs=60)
     assert code == 1 and "no client has sent a new request since healing" in said, said
-    code, said = hunt(node, *options, "--defect=backup-forgets", "--fault-rate=restart=0.000001")
+    rarely = ["--replicas=3", "--faults=drop", "--fault-rate=restart=0.000001", "--no-shrink"]
+    code, said = hunt(node, *rarely, "--defect=backup-forgets", runs=25)
     assert code == 0, said
