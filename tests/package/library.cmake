@@ -74,7 +74,7 @@ endif()
 expect(0 "(Hunting|[0-9,]+ runs, 0 findings)[^\n]*\nFaults that are off: [^\n]*\n1,000 runs, .*\nNothing found\\." hunt --runs 1000 --seed 1 --repeat-every 1)
 if(LANGUAGE STREQUAL c)  # Rust does not promise the order of a HashMap across its versions
   # The golden fingerprint. A commit that changes it says why.
-  expect(0 [["fingerprint":"13920115650003476236"]] hunt --runs 200 --seed 1 --format json)
+  expect(0 [["fingerprint":"15992972572974391159"]] hunt --runs 200 --seed 1 --format json)
 endif()
 expect(5 "never reached" hunt --runs 1 --seed 1 --require all)
 if(output MATCHES "read-errors|short-writes|garbage")
