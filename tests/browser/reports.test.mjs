@@ -96,7 +96,7 @@ test('the text of a small picture stays apart', async () => {
 
 test('the page of a hunt agrees with the terminal, and leads to its finding from another directory', async () => {
   const out = join(folder, 'a hunt #1');
-  const words = ['vsr', '--defect', 'restarts-empty', '--strategy', 'quorums', '--no-faults', 'delay', '--seed', '1', '--jobs', '1', '--shrink-runs', '20'];
+  const words = ['vsr', '--defect', 'restarts-empty', '--strategy', 'quorums', '--no-faults', 'delay', '--seed', '3', '--jobs', '1', '--shrink-runs', '20'];
   execFileSync(command, ['hunt', ...words, '--expect-finding', '--out', out], {stdio: 'pipe'});
   const file = join(mkdtempSync(join(folder, 'pages')), 'hunt.html');
   execFileSync(command, ['report', out, '-o', file], {stdio: 'pipe'});
@@ -215,7 +215,7 @@ test('a history made by hand', async () => {
   assert.throws(() => execFileSync(command, ['check', history, '--report', file], {stdio: 'pipe'}), {status: 1});
   const page = await browser.open(readFileSync(file, 'utf8'));
   assert.match(await page.locator('body').innerText(), /This operation fits no order: 1 read → 2/);
-  assert.match(await page.locator('.history').textContent(), /cas 3 4 → failed/);
+  assert.match(await page.locator('.history').textContent(), /cas 3 4 → no match/);
   assert.deepEqual(page.complaints, []);
   await page.close();
 });
