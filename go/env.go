@@ -452,7 +452,7 @@ func (e *Env) Assert(condition bool, claim string) {
 	}
 }
 
-// Logf adds a line to this step in stories and reports, as fmt.Printf does.
+// Logf adds a line to this step in timelines and reports, as fmt.Printf does.
 func (e *Env) Logf(format string, values ...any) {
 	if current.verbose {
 		text := fmt.Sprintf(format, values...)

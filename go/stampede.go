@@ -226,7 +226,7 @@ type Defect struct {
 	What string `json:"what"`
 }
 
-// Leaders says what the protocol promises while no fault strikes, in timeouts. 0 promises nothing.
+// Leaders says what the protocol promises while there is no fault, in timeouts. 0 promises nothing.
 type Leaders struct {
 	Failover   int  `json:"failover"`   // from the loss of a leader that had settled in, until another one leads
 	Leaderless int  `json:"leaderless"` // the longest time without a leader after any faults

@@ -128,7 +128,7 @@ TEST(HuntCommand, AFindingCanBeReplayedByItsSeedAndByItsTrace) {
   EXPECT_THAT(hunt.out, HasSubstr("VIOLATION log-match"));
   EXPECT_THAT(hunt.out, HasSubstr(" actions (the shortest found). --whole prints it."));
   const std::string marker = ": stampede ";
-  const std::size_t at = hunt.out.find(marker, hunt.out.find("Origin:"));
+  const std::size_t at = hunt.out.find(marker, hunt.out.find("Original:"));
   ASSERT_NE(at, std::string::npos);
   const std::string command =
       hunt.out.substr(at + marker.size(), hunt.out.find('\n', at) - at - marker.size());
@@ -234,7 +234,7 @@ TEST(HuntCommand, OverConnectionsAFindingIsReplayedAndShrunkLikeAnyOther) {
       "hunt abd --defect restarts-empty --seed 1 --ordered --coverage --shrink-for 5s --out " +
       folder);
   ASSERT_EQ(hunt.code, 1) << hunt.err;
-  EXPECT_THAT(hunt.out, testing::ContainsRegex("Origin: [^\n]* --ordered\n"));
+  EXPECT_THAT(hunt.out, testing::ContainsRegex("Original: [^\n]* --ordered\n"));
   EXPECT_EQ(CountOf("duplicate", hunt), "never");
   EXPECT_EQ(CountOf("reorder", hunt), "never");
   EXPECT_THAT(Stampede("replay " + PathIn(folder, ".trace.jsonl")).out,

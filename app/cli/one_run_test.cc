@@ -62,7 +62,7 @@ TEST_P(OneRun, IsWhatThePrintedCommandsShowAndSave) {
   EXPECT_EQ(replayed.code, 1) << replayed.err;
   EXPECT_EQ(HeadOf(replayed.out), HeadOf(hunt.out));
   const std::string origin = hunt.out.find("which you get without --shrunk") == std::string::npos
-                                 ? CommandAfter("Origin:", hunt.out)
+                                 ? CommandAfter("Original:", hunt.out)
                                  : std::regex_replace(replay, std::regex(" --shrunk"), "");
   EXPECT_EQ(MatchIn(Stampede(origin).out, "seen after step ([0-9]+)"),
             MatchIn(hunt.out, "a run of ([0-9]+) steps"));

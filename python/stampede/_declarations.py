@@ -1,4 +1,4 @@
-"""The parts of a hello that are more than names."""
+"""The parts of a handshake that are more than names."""
 
 from dataclasses import dataclass
 
@@ -23,7 +23,7 @@ class Clocks:
 
 @dataclass(frozen=True)
 class Leaders:
-    """What the protocol promises while no fault strikes, in timeouts. 0 promises nothing."""
+    """What the protocol promises while there is no fault, in timeouts. 0 promises nothing."""
 
     failover: int = 0  # from the loss of a leader that had settled in, until another one leads
     leaderless: int = 0  # the longest time without a leader after any faults

@@ -367,6 +367,6 @@ class Env:
             self._emit(_encode({"do": "fail", "claim": claim}))
 
     def log(self, text: str) -> None:
-        """Adds a line to this step in stories and reports, as `print` does."""
+        """Adds a line to this step in timelines and reports, as `print` does."""
         if step.verbose:
             self._emit(_encode({"do": "log", "text": text}))

@@ -1,4 +1,4 @@
-"""What a program declares: its node, and the hello."""
+"""What a program declares: its node, and the handshake."""
 
 import contextlib
 import dataclasses

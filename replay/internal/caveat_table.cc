@@ -84,7 +84,7 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kBriefRuns, "brief runs", kNothingFound,
      "Liveness was not checked in any run. Increase the number of runs."},
     {CaveatKind::kHaltedRuns, "halted runs", kUndecided,
-     "Every run halted, so liveness was never checked.", "every run halted"},
+     "Every run ended with work unfinished, so liveness was never checked.", "every run ended with work unfinished"},
     {CaveatKind::kIdleCheck, "idle $0", kNeverReached, "The check $0 had nothing to check: no $1.",
      "some invariants were never evaluated"},
     {CaveatKind::kUnaskedCheck, "idle $0", kNeverReached, "The check $0 was never evaluated.",
@@ -98,7 +98,7 @@ constexpr CaveatRow kCaveatRows[] = {
     {CaveatKind::kNoWipe, "wipe of $0", kNothingFound,
      "The role $0 allows disk wipes, but none was injected.", "a role was never wiped"},
     {CaveatKind::kNoSymptom, "no symptom", kNothingFound,
-     "These faults were injected, but no node met their symptom, so they are not covered: $0."},
+     "These faults were injected, but no node observed their effect, so they are not covered: $0."},
     {CaveatKind::kNoFullConnection, "no full connection", kNothingFound,
      "No connection to a stopped server filled up, so a sender that blocks on it would be missed."},
     {CaveatKind::kNoLiars, "no $0", kNothingFound,
@@ -117,11 +117,11 @@ constexpr CaveatRow kCaveatRows[] = {
      "The post-recovery check was skipped in every run that should have had one "
      "($0), because the protocol did not guarantee progress. So nothing checked that the cluster keeps working.", "no run had the post-recovery check"},
     {CaveatKind::kTooManyRecovering, "too many recovering", kNothingFound,
-     "Among the halted runs, liveness was not checked in $2 because more nodes were recovering or lost than the fault "
+     "Liveness was not checked in $2 because more nodes were recovering or lost than the fault "
      "budget allows. A node that needs only its own disk should not report `recovering`.", "",
      FromNotes::kWithRun},
     {CaveatKind::kNoVoterMajority, "no voter majority", kNothingFound,
-     "Among the halted runs, liveness was not checked in $2 because no majority of the committed or pending voters was "
+     "Liveness was not checked in $2 because no majority of the committed or pending voters was "
      "left.", "", FromNotes::kWithRun},
     {CaveatKind::kNoVotes, "no votes", kNothingFound,
      "No node reported a `vote`, so durable-term checked only terms.", "", FromNotes::kNeverMet},
@@ -198,7 +198,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "Failures that are not known to be new ended $0 of $1, so too little else was checked. Fix the "
      "open bug, or avoid it with --no-faults or --disable."},
     {CaveatKind::kOtherVersion, "baseline of another version", kNothingFound,
-     "No failure is excused: $0.", "the baseline could not be compared"},
+     "No failure is suppressed: $0.", "the baseline could not be compared"},
     {CaveatKind::kCannotTell, "cannot tell $0", kUndecided,
      "Cannot tell whether this failure is new: $0", "a failure may be new"},
     {CaveatKind::kNotCompared, "not compared $0", kUndecided,
@@ -225,7 +225,7 @@ constexpr CaveatRow kCaveatRows[] = {
      "Long runs are slow, because each Write hashes and copies a field of Durable that grows with "
      "the run: $0. Make it a DiskLog or SharedMap, and write changes with Append or Put "
      "(stampede/core/disk.h).", "", FromNotes::kListed},
-    {CaveatKind::kStale, "stale", kUndecided, "The file is stale. $0", "the file is stale"},
+    {CaveatKind::kStale, "stale", kUndecided, "The file is outdated. $0", "the file is outdated"},
     {CaveatKind::kFailingStart, "failing start", kUndecided,
      "The file itself violates $0, but only after the point at which these runs leave it. `replay` "
      "shows that.", "the file itself fails"},

@@ -34,7 +34,7 @@ GuaranteeSyntax SyntaxOfNodes() {
     case NodeLanguage::kMaelstrom: return {"the command", "--guarantees $0", "--waive $0"};
     case NodeLanguage::kOther: break;
   }
-  return {"the cluster file or the hello", R"("guarantees": [$1],)", R"("waives": [$1],)"};
+  return {"the cluster file or the handshake", R"("guarantees": [$1],)", R"("waives": [$1],)"};
 }
 
 std::string EnumeratorOf(const std::string& name) {

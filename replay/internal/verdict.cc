@@ -213,12 +213,12 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
   } else if (outcome.halted()) {
     evidence.caveats.push_back(
         {kNothingFound, "halted runs",
-         "The run halted with work unfinished. This is not a violation: the failures exceeded the "
+         "The run ended with work unfinished. This is not a violation: the failures exceeded the "
          "protocol's fault model, or that part of liveness is not checked."});
   } else if (outcome.ending == Ending::kBrief) {
     evidence.caveats.push_back(
         {kNothingFound, "brief runs",
-         "This is a short run: it was checked for safety only, not for liveness."});
+         "This run was checked for safety only, not for liveness."});
   }
   return evidence;
 }

@@ -88,7 +88,7 @@ absl::StatusOr<Hello> ReadHello(std::string_view content) {
     return absl::InvalidArgumentError("it does not speak version 1 of Stampede's wire format");
   Hello hello;
   if (!DecodeAll(content.substr(kWireMagic.size()), hello) || !IsWellFormed(hello.process))
-    return absl::InvalidArgumentError("its hello is malformed");
+    return absl::InvalidArgumentError("its handshake is malformed");
   return hello;
 }
 

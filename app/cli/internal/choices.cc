@@ -364,7 +364,7 @@ void ChoiceOptions::AddWithoutDefect(Subcommand& command, const Program& program
                   "protocol still guarantees then");
   command.Add("--events", events_,
               "Heal all faults after N steps, except permanent ones. Default: 2000, and fewer in "
-              "the short runs of some strategies");
+              "the safety-only runs of some strategies");
   const std::vector<std::string> strategies = StrategyNames();
   command
       .Add("--strategy", strategy_,

@@ -184,7 +184,7 @@ void AddVerdict(Subcommand& command, HuntArguments& options) {
   command.Group("Verdict");
   command.Add("--baseline", options.baseline,
               std::string(kBaselineHelp) +
-                  ". Exit code 1 only for a new failure, and 4 if that is in doubt");
+                  ". Exit code 1 only for a new failure, and 4 if that is inconclusive");
   command.AddFlag("--sabotage", options.sabotage,
                   "Test the invariants: inject several generic bugs from outside the protocol, and "
                   "hunt each. Exit code 1 if one goes unnoticed");
@@ -221,7 +221,7 @@ void AddLongHunts(Subcommand& command, HuntArguments& options) {
       .IsFolder();
   command.AddFlag("--allow-known", options.allow_known,
                   "Do not count corpus entries that still fail. Random runs that fail always "
-                  "count: to excuse old failures there, use --baseline");
+                  "count: to suppress old failures there, use --baseline");
   command.AddFlag("--dry-run", options.dry_run,
                   "List what the protocol declares and the defaults in force, then hunt for two "
                   "seconds and estimate what --core-hours would cover");

@@ -143,7 +143,7 @@ std::string DoubtAbout(const RecordedFinding& finding, const ChosenRuns& chosen,
       internal::CheckOf(*finding.outcome->violation, finding.outcome->guarantees, finding.limits);
   const ChildOptions children = options.children.For(finding.limits);
   const std::string off = WhyCheckIsOff(*chosen.protocol, check, children.enforced());
-  if (!off.empty()) return "A finding is stale. " + off;
+  if (!off.empty()) return "A finding is outdated. " + off;
   const std::string older = DoubtAboutLimit(check, children.enforced());
   return older.empty() ? "" : "An earlier version stored a finding. " + older;
 }
@@ -249,7 +249,7 @@ void RepeatStories(const HuntSummary& summary, const RerunOptions& options,
     if (std::error_code unknown; is_trace && !std::filesystem::exists(file, unknown)) continue;
     const auto story = RepeatStory(file, options.children, context.protocols);
     if (!story.ok()) {
-      repeated.doubts.insert(OneLine(file) + " is stale. " + std::string(story.status().message()));
+      repeated.doubts.insert(OneLine(file) + " is outdated. " + std::string(story.status().message()));
     } else if (story->fails) {
       repeated.stories.push_back(
           context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));

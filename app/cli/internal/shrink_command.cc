@@ -189,7 +189,7 @@ absl::StatusOr<ShrunkText> RecordAndShrink(const NamedRun& run, const ShrinkComm
   if (!failing->made.remark.empty()) LogInfo(run.name + ": " + failing->made.remark);
   const bool is_finding = options.saves && failing->scenario.finding.has_value();
   if (!failing->stale.empty() && !is_finding)
-    return refuse(run.name, "the file is stale. " + failing->stale);
+    return refuse(run.name, "the file is outdated. " + failing->stale);
   const RunOutcome& recorded = failing->made.outcome;
   const auto as_given = [&](const char* why) {
     return ShrunkText{WriteScenario(failing->scenario, protocol.vocabulary(), ""), why,
@@ -284,7 +284,7 @@ int ShrinkAndKeep(const NamedRun& run, const std::string& output,
   if (const scenario::Scenario* written = run.source->scenario()) {
     // The result would lack the steps with unknown names.
     if (const std::string stale = internal::UnknownNamesOf(protocol, *written); !stale.empty())
-      return RefuseInput(absl::InvalidArgumentError("the file is stale. " + stale), run.name);
+      return RefuseInput(absl::InvalidArgumentError("the file is outdated. " + stale), run.name);
     if (IsSavedAsItIs(*written, options)) return SaveTest(*written, protocol, options);
   }
   auto shrunk = ShrinkSupervised(run, options, /*ends_at_once=*/true);

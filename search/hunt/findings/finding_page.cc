@@ -33,7 +33,7 @@ absl::StatusOr<FindingPage> PageOfFinding(const FindingReport& report,
   report::RecordedRun& run = kept->run;
   for (const auto& [does, line] : report.page_commands) run.commands.push_back({does, line});
   run.commands.push_back(
-      {report.scenario.empty() ? "Replay this run" : "Replay its origin, the run before shrinking",
+      {report.scenario.empty() ? "Replay this run" : "Replay the original run, before shrinking",
        replay_command});
   constexpr std::string_view kReplay = " replay ";
   if (const std::size_t at = replay_command.find(kReplay); at != std::string::npos) {

@@ -129,7 +129,7 @@ Lines FootOf(const FindingReport& report) {
   for (const std::string& line : CommandsOf(report)) foot.push_back("  " + line);
   if (!report.trace_file.empty()) {
     foot.push_back("  Trace:       " + report.trace_file +
-                   (report.scenario_violation.has_value() ? " (of the origin)" : ""));
+                   (report.scenario_violation.has_value() ? " (of the original run)" : ""));
   }
   if (const auto strategy = ParseStrategy(report.strategy))
     foot.push_back("  Found by:    --strategy " + std::string(DisplayName(*strategy)));
@@ -200,7 +200,7 @@ std::vector<std::string> CommandsOf(const FindingReport& report) {
       absl::StrReplaceAll(report.shrunk_command, {{" --shrunk", ""}}) == report.replay_command)
     origin = ", which you get without --shrunk";
   lines.push_back(absl::StrCat(
-      "Origin:      a run of ", report.outcome.steps,
+      "Original:    a run of ", report.outcome.steps,
       report.outcome.steps == 1 ? " step" : " steps",
       is_longer ? absl::StrCat(", which is shorter but has ", report.origin_actions, " actions")
                 : "",

@@ -211,10 +211,10 @@ void AddSearch(const internal::Rechecked& rechecked, const ScenarioResult& ran,
     if (result.passed() && !run.empty()) result.replay_command = command(run);
     AddDoubts(EvidenceOf(rechecked).caveats, result);
   } else if (ran.run.violation.has_value() || !ran.stuck.empty()) {
-    result.warnings.push_back("The file is stale. " + rechecked.stale);
+    result.warnings.push_back("The file is outdated. " + rechecked.stale);
   } else {
     result.stale = result.undecided = true;
-    result.failure = "the test is stale. " + rechecked.stale;
+    result.failure = "the test is outdated. " + rechecked.stale;
     result.last_events = {};
     result.explanation.clear();
   }

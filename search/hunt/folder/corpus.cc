@@ -77,7 +77,7 @@ absl::StatusOr<scenario::Scenario> ReadScenario(const std::string& folder,
 }
 
 std::string StaleFile(const std::string& file, const std::string& why) {
-  return why.empty() ? "" : "its " + file + " is stale. " + why;
+  return why.empty() ? "" : "its " + file + " is outdated. " + why;
 }
 
 void NoteViolation(const Violation& violation, CorpusVerdict& verdict) {
@@ -451,7 +451,7 @@ void HuntCorpus::Note(const CorpusVerdict& verdict) {
   const internal::Verdict rest = internal::Decide(evidence);
   if (rest.passed() && (verdict.has_violation() || verdict.is_fixed())) return;
   const char* const brief = !verdict.error.empty()   ? "a corpus entry cannot be run"
-                            : !verdict.stale.empty() ? "a corpus entry is stale"
+                            : !verdict.stale.empty() ? "a corpus entry is outdated"
                             : rest.passed()          ? "a corpus entry may not be fixed"
                                                      : "a corpus entry is undecided";
   const std::string name = !verdict.error.empty()      ? "files"

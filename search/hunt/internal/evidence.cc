@@ -89,7 +89,7 @@ class HuntCaveats {
       caveat.advice.push_back(entry.text + (entry.is_known() ? " (allowed by --allow-known)" : ""));
     if (corpus.allows_known() && summary_.failing_runs() > 0) {
       caveat.advice.emplace_back(
-          "--allow-known excuses no random run. --baseline excuses old failures: see docs/ci.md.");
+          "--allow-known suppresses no random run. --baseline suppresses old failures: see docs/ci.md.");
     }
   }
 
@@ -141,8 +141,8 @@ class HuntCaveats {
         std::vector<std::string> advice = ShowEvidence(row);
         advice.emplace_back(
             row.baseline_failures > 0
-                ? "Fixing the open bug ends the doubt."
-                : "Fixing the baseline's open bug ends the doubt, and more runs may.");
+                ? "Fixing the open bug would settle that."
+                : "Fixing the baseline's open bug would settle that, and more runs may.");
         std::ranges::copy(LookAt(row.example.seed), std::back_inserter(advice));
         Add(CaveatKind::kCannotTell, {row.name}, std::move(advice));
         AcceptIf(has_new);

@@ -102,7 +102,7 @@ def test_a_doubt_shows_both_counts_in_every_command(tmp_path):
         stampede("merge", out, "-o", tmp_path / "merged"),
     ]:
         assert code == 4 and counts in said and "VIOLATION" in said, said
-        assert "Fixing the open bug ends the doubt" in said and "examined: 1 of" in said, said
+        assert "Fixing the open bug would settle that" in said and "examined: 1 of" in said, said
     assert lottery(rules, old, "--exit-zero")[0] == 0
     for now, expected in (rules, 1), ("", 0):
         code, said = stampede("rerun", out, "--no-shrink", node=LOTTERY, env={"RULES": now})
@@ -466,7 +466,7 @@ def test_another_version_excuses_nothing(baseline):
     hunt = ["hunt", "raft", "--seed=1", "--no-shrink", "--baseline", baseline]
     for options, expected in (["--runs=2"], 0), (["--runs=40", "--defect=heartbeat-truncates"], 1):
         code, said = stampede(*hunt, *options)
-        assert code == expected and "No failure is excused" in said, said
+        assert code == expected and "No failure is suppressed" in said, said
     assert stampede("compare", "--baseline", baseline)[0] == 2
 
 
@@ -501,7 +501,7 @@ def test_a_corpus_never_excuses_the_return_of_a_fixed_bug(found, tmp_path):
     corpus = shutil.copytree(found / "corpus", tmp_path / "corpus")
     hunt = [*HUNT, "--corpus", corpus, "--allow-known"]
     code, said = jobs(*hunt, "--runs=10..11", "--shrink-runs=300", bug="twice")
-    assert code == 1 and "excuses no random run" in said and "--baseline" in said, said
+    assert code == 1 and "suppresses no random run" in said and "--baseline" in said, said
     assert jobs(*hunt, "--runs=0", bug="twice")[0] == 0
     code, said = jobs(*hunt, "--runs=0", bug="twice", old="twice")
     assert code == 0 and "as on the baseline" in said, said

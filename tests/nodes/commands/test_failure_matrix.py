@@ -322,7 +322,7 @@ def read(project, cell):
         return code, said, "fails"
     # A trace may lack the steps of its scenario, and then a different run cannot be judged.
     gives_up = DIFFERS in said and (project.kind.steps or cell.reader == "replay")
-    warns = gives_up or re.search(r"(?i)\b(stale|undecided)\b", last_said)
+    warns = gives_up or re.search(r"(?i)\b(stale|outdated|undecided)\b", last_said)
     # The debugger exits with 0 whatever the verdict is.
     if last_code == 4 or (warns and (last_code > 1 or cell.reader == "debug")):
         return code, said, "undecided"

@@ -213,7 +213,7 @@ def test_a_stale_test_fails_the_job_after_the_hunt(repository):
     test |= {"finding": {"violates": "exception"}, "flexible": True, "expect": "pass"}
     (repository.root / "sim/scenarios/gone.json").write_text(json.dumps(test))
     code, _, summary = repository.check()
-    assert code == 4 and "stale" in summary and "Hunt: no new failure" in summary
+    assert code == 4 and "outdated" in summary and "Hunt: no new failure" in summary
 
 
 def test_a_doubt_fails_the_job_unless_it_is_allowed(repository):

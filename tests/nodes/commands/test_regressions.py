@@ -141,7 +141,7 @@ def test_a_rename_makes_a_test_stale_until_the_advice_is_followed(lock, late, ol
     code, said = lock("run", late, "--update", "--search=none", edits=[rename])
     assert code == 4 and re.search(f"^STALE.*\n.*'{old}'.*{new}.*Rename", said), said
     code, said = lock("run", late, "--update", edits=[BUG, rename])
-    assert code == 1 and "stale" in said and late.read_text() == text, said
+    assert code == 1 and "outdated" in said and late.read_text() == text, said
     assert lock("save", late, "--name=copy", edits=[BUG, rename])[0] == 2
     late.write_text(text.replace(old, new))
     assert lock("run", late, "--search=none", edits=[rename])[0] == 0
@@ -211,7 +211,7 @@ def test_the_corpus_keeps_a_stale_entry_and_gets_no_short_hunt(lock, tmp_path):
     assert "still fails" not in lock("corpus", "list", "corpus", edits=[BUG, *LATER])[1]
     for action in "prune", "minimize":
         code, said = lock("corpus", action, "corpus", edits=[BUG, *LATER, ("Return", "Free")])
-        assert code == 4 and "stale" in said and story.read_text() == text, said
+        assert code == 4 and "outdated" in said and story.read_text() == text, said
     story.write_text(text.replace("held-is-taken", "r0-knows"))
     code, said = lock("corpus", "list", "corpus", edits=[BUG, ("held_is_taken", "r0_knows")])
     assert code == 1 and "r0-knows: still fails" in said, said

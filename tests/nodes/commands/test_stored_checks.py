@@ -140,7 +140,7 @@ def test_a_file_whose_guarantee_the_program_now_denies_is_stale(tmp_path, node):
     project = Project(tmp_path, node("falls", "monotonic-terms"), "--replicas=2")
     project.edit(lambda scenario: scenario["guarantees"].append("terms-span-epochs"))
     code, said = project.do(node("terms-restart-with-epochs"), "run", project.test, "--search=none")
-    assert code == 4 and "stale" in said, said
+    assert code == 4 and "outdated" in said, said
 
 
 def test_a_limit_cannot_be_lost(tmp_path, node):
@@ -226,7 +226,7 @@ def test_rerun_replays_the_stories_if_an_edit_has_moved_the_seeds(tmp_path):
     fixed = source.replace('self.env.is_planted("answers-before-sync")', "False")
     (home / "node.py").write_text(fixed.replace("Fetch", "Pull").replace("fetch", "pull"))
     code, said = stampede("rerun", "found", node=node, cwd=home)
-    assert code == 4 and "story.json: The file is stale" in said, said
+    assert code == 4 and "story.json: The file is outdated" in said, said
 
 
 def test_a_hunt_from_a_file_that_fails_late_does_not_pass(tmp_path):

@@ -15,7 +15,7 @@ OF_CPP = re.compile(
 PLACES = {
     "python-1": "serve({}=...)",
     "go-1": "Protocol.{}",
-    "rust-1": "`{}` in the hello or cluster file",
+    "rust-1": "`{}` in the handshake or cluster file",
 }
 CHANCE = """printf '[{"do":"set-timer","name":"tick","after":%s}]\\n' $(($$ % 9000 + 90000))"""
 

@@ -110,8 +110,8 @@ def test_an_answer_that_no_check_would_read(kind, keys, expected):
     ("node", "expected"),
     [
         ("no-such-program", "not found"),
-        ("echo '{\"version\": 1}'", "no hello came on descriptor 4"),
-        ("echo hi >&4", "its first line is not a hello"),
+        ("echo '{\"version\": 1}'", "no handshake came on descriptor 4"),
+        ("echo hi >&4", "its first line is not a handshake"),
         ("echo '{\"version\": 2}' >&4", "it speaks version 2"),
         ("exec sleep 60", "no whole line within 1 s"),
     ],

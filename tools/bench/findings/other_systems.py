@@ -174,7 +174,7 @@ class Case:
             actions=count_actions(scenario),
             least_actions=least_actions,
             steps=int(find(r"seen after step (\d+)", text)),
-            origin_steps=int(find(r"^  Origin: +a run of (\d+) step", text)),
+            origin_steps=int(find(r"^  Original: +a run of (\d+) step", text)),
             shortest="the shortest found" in text,
             seconds=round(seconds, 2),
         )

@@ -118,7 +118,7 @@ class Project:
         file.write_text(re.sub(rf'"{named[1]}\b', '"former', text))
         code = self.command("run", TEST, "--search=none", has_bug=True)
         file.write_text(file.read_text().replace('"former', f'"{named[1]}'))
-        return code in (1, 4) and bool(re.search(f"stale.*'former'.*{named[1]}", self.said))
+        return code in (1, 4) and bool(re.search(f"outdated.*'former'.*{named[1]}", self.said))
 
     def is_found_by_hunt_alone(self) -> bool:
         """Steps whose time never comes leave only their fault types."""

@@ -151,7 +151,7 @@ std::string IntroduceBaseline(const internal::BuildSetup& setup, const ProtocolD
   if (!setup.own.sources.files.empty() && baseline.sources.files.empty()) {
     text +=
         "The baseline does not say which modules it imports. If they are those of this checkout, "
-        "it excuses each new bug.\n";
+        "it suppresses each new bug.\n";
   }
   // A run that varies a setting has the same value on both builds.
   constexpr std::size_t kMaxSettings = 10;

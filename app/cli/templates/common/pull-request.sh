@@ -137,7 +137,7 @@ if [ -d scenarios ]; then
   case $tests in
     0) result="all pass" ;;
     1) result="FAILED" ;;
-    4) result="FAILED, because one is stale or undecided" ;;
+    4) result="FAILED, because one is outdated or undecided" ;;
     *) result="FAILED with exit code $tests" ;;
   esac
   summary="$summary
@@ -154,7 +154,7 @@ case $hunt:$doubts in
   1:*) result="FAILED with a new failure. See $findings/hunt" ;;
   4:cannot-tell)
     hunt=$cannot_tell
-    result="cannot tell whether a failure is new. Fixing the open bug ends the doubt. See $findings/hunt"
+    result="cannot tell whether a failure is new. Fixing the open bug would settle that. See $findings/hunt"
     warn "The hunt $result."
     [ "$hunt" = 0 ] || result="FAILED, because it $result" ;;
   4:*) result="FAILED, because too little was checked" ;;
