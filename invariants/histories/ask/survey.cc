@@ -37,11 +37,12 @@ bool ResemblesHistory(std::string_view text, const ReadOptions& options) {
     has_records = true;
     return absl::CancelledError();
   };
-  constexpr int kMaxBannerLines = 10;
+  // The records may follow any number of other lines. Each try reads only enough lines for one.
+  constexpr std::size_t kBytesOfTry = 1024;
   std::string_view rest = text.substr(0, std::size_t{1} << 20);
-  for (int line = 0; line < kMaxBannerLines && !has_records; ++line) {
+  while (!has_records && rest.find('\n') != rest.npos) {
     rest.remove_prefix(rest.find('\n') + 1);
-    ReadRecords(rest, options, begin, take).IgnoreError();
+    ReadRecords(rest.substr(0, rest.find('\n', kBytesOfTry)), options, begin, take).IgnoreError();
   }
   return has_records || HasColumnsOfHistory(text);
 }

@@ -93,6 +93,7 @@ void LineOrder::Add(const Record& record) {
   by_time_.Add(record.has_time, is_late, record.line);
   invokes_late_ = invokes_late_ || (is_late && SameWord(record.type, "invoke"));
   if (!record.has_time) return;
+  invokes_have_time_ = invokes_have_time_ || SameWord(record.type, "invoke");
   last_time_ = std::max(last_time_, record.time);
   if (const auto status = kinds_.Add(record.time); !status.ok() && times_.ok()) {
     times_ = InLine(record.line, status);
@@ -113,8 +114,9 @@ absl::Status LineOrder::Decide() {
     return absl::InvalidArgumentError("it cannot be ordered by " + std::string(EnumName(order_)) +
                                       ", which its lines do not have");
   }
-  order_ = has_times_ && by_time_.with > 0 ? HistoryOrder::kTime : HistoryOrder::kLine;
   const bool has_all_times = has_times_ && by_time_.all();
+  order_ = has_all_times || (has_times_ && invokes_have_time_) ? HistoryOrder::kTime
+                                                               : HistoryOrder::kLine;
   if (by_index_.all() || (by_index_.with > 0 && invokes_have_index_ && !has_all_times))
     order_ = HistoryOrder::kIndex;
   return order_ == HistoryOrder::kTime ? times_ : absl::OkStatus();

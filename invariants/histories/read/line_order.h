@@ -82,8 +82,9 @@ class LineOrder {
   TimeKinds kinds_;
   absl::Status times_;         // an error if the times are not comparable
   bool invokes_late_ = false;  // some invocation has a time before that of a line above it
-  bool invokes_have_index_ =
-      false;  // an index of only answers is something else, as of a log entry
+  // An index or a time of only answers may be something else, such as a log index or a latency.
+  bool invokes_have_index_ = false;
+  bool invokes_have_time_ = false;
   std::vector<std::string> ignored_;  // reasons for ignoring the index or the time
   HistoryOrder order_ = HistoryOrder::kLine;
 };

@@ -290,3 +290,31 @@ def test_an_unknown_operation_is_renamed_before_any_command_is_suggested(tmp_pat
     code, said = stampede("check", file)
     assert code == 2 and not readings(said) and "--operation" in said, said
     assert follow(file, "--operation", "update=write")[0] == 1
+
+
+def lines_of(*events):
+    keys = "process", "type", "f", "value", "time"
+    return "".join(json.dumps(dict(zip(keys, event, strict=False))) + "\n" for event in events)
+
+
+@pytest.mark.parametrize("value", [None, 1])
+def test_latencies_of_answers_do_not_order_a_history(tmp_path, value):
+    write = (0, "invoke", "write", 1), (0, "ok", "write", 1, 900)
+    read = (1, "invoke", "read", None), (1, "ok", "read", value, 100)
+    (tmp_path / "h.jsonl").write_text(lines_of(*write, *read))
+    code, said = stampede("check", tmp_path / "h.jsonl")
+    assert code == 0 if value == 1 else code in (1, 4), said
+
+
+@pytest.mark.parametrize(
+    ("name", "banner", "expected"), [("readme-test.jsonl", 0, 1), ("bad.jsonl", 300, 4)]
+)
+def test_neither_a_name_nor_a_banner_hides_a_history(tmp_path, name, banner, expected):
+    def history(value):
+        write = (0, "invoke", "write", 1), (0, "ok", "write", 1)
+        return lines_of(*write, (0, "invoke", "read", None), (0, "ok", "read", value))
+
+    (tmp_path / "good.jsonl").write_text(history(1))
+    (tmp_path / name).write_text("starting client\n" * banner + history(5))
+    code, said = stampede("check", tmp_path)
+    assert code == expected and name in said, said

@@ -75,11 +75,11 @@ FileInFolder ClassifyFile(const std::string& file, const ReadOptions& options) {
   const auto ends_with = [&name](std::initializer_list<std::string_view> ends) {
     return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
   };
+  const bool is_data = ends_with({".jsonl", ".json", ".edn", ".csv"});
   // These may quote a history.
   if (name == "results.edn" || name == "test.edn" || name == "watch.json" ||
-      name.starts_with("readme") || ends_with({".md", ".rst", ".html", ".svg"}))
+      (name.starts_with("readme") && !is_data) || ends_with({".md", ".rst", ".html", ".svg"}))
     return kOther;
-  const bool is_data = ends_with({".jsonl", ".json", ".edn", ".csv"});
   const auto bytes = is_data ? ReadFile(file) : ReadStartOfFile(file);
   if (!bytes.ok()) return is_data || ends_with({".log", ".txt"}) ? kHistory : kOther;
   if (is_data && options.format.has_value()) return kHistory;
