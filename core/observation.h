@@ -39,7 +39,7 @@ class WorldView {
   virtual std::uint64_t LatestCopy() const { return kUnknown; }
   // Nothing while a fault lasts, or if no check has asked the World to keep track.
   virtual std::optional<Time> EndOfLatestFault() const { return std::nullopt; }
-  // Whether no message is in flight, and no running replica waits for a timer or its disk.
+  // Whether no message is in flight, and no node waits for a timer, its disk or its restart.
   virtual bool HasNoEventLeft() const { return false; }
   // Whether all that lasts after healing is the delay with which a hunt slows a flood of messages.
   virtual bool HasOnlyFloodControl() const { return false; }

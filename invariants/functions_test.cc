@@ -123,6 +123,57 @@ TEST(InvariantFunctions, EventuallyMustStayTrue) {
   EXPECT_THAT(ShowHunt(Hunt<Announce>(options)), HasSubstr("does not stay true"));
 }
 
+// A client answers at once, and a timer sends the backlog later.
+struct Outbox {
+  struct Replica {
+    std::uint64_t number = 0;
+    STAMPEDE_FIELDS(Replica, number)
+  };
+  struct Client {
+    std::uint64_t made = 0;
+    std::uint64_t acknowledged = 0;
+    STAMPEDE_FIELDS(Client, made, acknowledged)
+  };
+  struct Operation {
+    STAMPEDE_NO_FIELDS(Operation)
+  };
+  using Result = bool;
+  using Message = std::variant<Replica>;
+  enum class Timer : std::uint8_t { kFlush };
+  friend constexpr auto EnumNames(Timer) { return Names("flush"); }
+  using Now = StepContext<Outbox>;
+  using Out = Effects<Outbox>;
+
+  static FaultBudget Budget(const Cluster<Outbox>&) {
+    return {.crashes = 0, .restarts = false, .client_crashes = false};
+  }
+  static Duration Timeout(const Cluster<Outbox>&) { return Seconds(1); }
+  static void OnInvoke(const Now&, Client& self, const Invoke<Outbox>&, Out& out) {
+    if (self.made++ == self.acknowledged) out.SetTimer(Timer::kFlush, Milliseconds(20));
+    out.Return(true);
+  }
+  static void OnTimer(const Now&, Client& self, Timer, Out& out) {
+    if (self.made == self.acknowledged) return;
+    out.Send(NodeId::Replica(0), Replica{self.acknowledged + 1});
+    out.SetTimer(Timer::kFlush, Milliseconds(20));
+  }
+  static void OnMessage(const Now&, Client& self, NodeId, const Replica& echo, Out&) {
+    self.acknowledged = std::max(self.acknowledged, echo.number);
+  }
+  static void OnMessage(const Now&, Replica&, NodeId from, const Replica& item, Out& out) {
+    out.Send(from, item);
+  }
+  static bool IsDrained(const Observation<Outbox>& seen) {
+    return std::ranges::all_of(seen.clients,
+                               [](const Client& one) { return one.made == one.acknowledged; });
+  }
+  using Invariants = InvariantSet<Outbox, Eventually<"drained", IsDrained, 5000>>;
+};
+
+TEST(InvariantFunctions, EventuallyWaitsForTheTimersOfClients) {
+  EXPECT_SURVIVES(Outbox, {.runs = 100});
+}
+
 TEST(Contract, ListsTheMembersThatWereFound) {
   std::map<std::string, bool> found;
   for (const internal::ListedClass& listed : NewProtocolDriver<WithPart>()->members()) {

@@ -63,7 +63,11 @@ std::optional<Time> AnyWorld::EndOfLatestFault() const {
 
 bool AnyWorld::HasNoEventLeft() const {
   if (network().in_flight() > 0) return false;
-  for (const NodeId id : connectivity().running()) {
+  const ReplicaSet running = connectivity().running();
+  for (std::size_t slot = 0; slot < slots_.nodes(); ++slot) {
+    const NodeId id = slots_.IdOf(slot);
+    if (WillRestart(id)) return false;
+    if (id.is_client() ? !IsUp(id) : !running.Contains(id)) continue;
     if (WaitsForDisk(id)) return false;
     for (std::size_t timer = 0; timer < nodes().facts().vocabulary.timers.size(); ++timer) {
       if (IsTimerSet(id, static_cast<std::uint8_t>(timer))) return false;

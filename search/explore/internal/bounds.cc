@@ -80,7 +80,7 @@ ExploreBounds BoundsOf(const ExploreOptions& options, const ProtocolDriver& prot
   std::vector<std::string> liveness;
   for (const InvariantInfo& info : protocol.invariants()) {
     if (std::ranges::find(options.disable, info.name) != options.disable.end()) continue;
-    const bool checked = (!IsOfLiveness(info.name) && !IsOfTime(info.name)) ||
+    const bool checked = (!nodes.IsOfLiveness(info.name) && !IsOfTime(info.name)) ||
                          (options.progress && info.name == kProgressName);
     (checked ? bounds.checked : liveness).emplace_back(info.name);
   }

@@ -134,6 +134,8 @@ class Nodes {
 
   virtual ~Nodes() = default;
   virtual std::unique_ptr<Stepper> NewStepper() = 0;
+  // This includes the protocol's own conditions, which a search does not evaluate.
+  virtual bool IsOfLiveness(std::string_view invariant) const = 0;
   // The `index`-th operation of a client, from 1, as JSON.
   virtual std::string Operation(std::uint16_t client, std::uint64_t index) const = 0;
   // The value of the timer that the event fires, as FireTimer::value.

@@ -78,6 +78,9 @@ class TypedNodes final : public Nodes {
   }
 
   std::unique_ptr<Stepper> NewStepper() override { return std::make_unique<NodeStepper>(*this); }
+  bool IsOfLiveness(std::string_view invariant) const override {
+    return Checks::IsOfLiveness(invariant);
+  }
   std::string Operation(std::uint16_t client, std::uint64_t index) const override {
     return WrittenAsText(
         [&](ValueWriter& out) { WriteValue(out, operations_[client][index - 1]); });
