@@ -57,6 +57,25 @@ TEST(LeastProtocol, StepsAndIsFingerprintedShownAndWritten) {
   EXPECT_EQ(JsonLine(ToJson(effects.message(effects.items()[0]))), R"({"Add":{"by":3}})");
 }
 
+struct WithOracle {
+  static constexpr LayoutRole kLayout[] = {{.name = "worker", .size = {3, 3}},
+                                           {.name = "oracle", .crashes = 0, .restarts = false}};
+  struct Replica {
+    STAMPEDE_NO_FIELDS(Replica)
+  };
+  using Message = std::variant<Replica>;
+  static FaultBudget GroupBudget(const Cluster<WithOracle>&, const ReplicaGroup&) { return {}; }
+};
+
+TEST(GroupBudget, KeepsWhatTheRoleDeclares) {
+  Cluster<WithOracle> cluster;
+  cluster.replicas = 4;
+  for (const ReplicaGroup& group : cluster.layout()) {
+    EXPECT_EQ(GroupBudgetOf(cluster, group).restarts, group.number == 0);
+    EXPECT_EQ(GroupBudgetOf(cluster, group).crashes, group.number == 0 ? 1 : 0);
+  }
+}
+
 TEST(LeastProtocol, HasTheDefaultsOfWhatItLeavesOut) {
   Cluster<Counter> cluster;
   cluster.replicas = 5;

@@ -71,6 +71,9 @@ using InvariantsOfReports =
                        InvariantList<ElectionSafety<P, false>, DurableTerm<P, false>>,
                        InvariantList<>>;
 
+template <class P, class... Own>
+InvariantSet<P, Own...> BaseSetOf(const InvariantSet<P, Own...>*);
+
 // A class of the user's own stays as it is.
 template <class P, class Set>
 struct Completed {
@@ -94,12 +97,21 @@ template <template <class...> class Set, class... Is, template <class...> class 
 inline constexpr bool kCovers<Set<Is...>, Other<P, Others...>> = ((IsShipped<Others> ||
                                                                    IsAmong<Others, Is...>)&&...);
 
+// Nothing can be added to a class that derives from a set.
+template <class P, class Set, class Base = decltype(BaseSetOf<P>(static_cast<Set*>(nullptr)))>
+using LosesChecks = std::bool_constant<std::is_same_v<typename Completed<P, Set>::Type, Set> &&
+                                       !std::is_same_v<typename Completed<P, Base>::Type, Base>>;
+
 // All checks of P. Naming its own invariants removes none of the others.
 template <class P>
 struct ChecksOf : Completed<P, typename InvariantsOf<P>::Type> {
   static_assert(
       !requires { requires !kCovers<typename InvariantsOf<P>::Type, typename P::Invariants>; },
       "InvariantsOf<P> replaces P::Invariants, so list all invariants in one of the two");
+  static_assert(
+      !requires { requires LosesChecks<P, typename P::Invariants>::value; },
+      "Invariants must be an alias of an InvariantSet, and not derive from one, or it would lack "
+      "the checks of the workload and of Summarize");
 };
 
 }  // namespace internal

@@ -61,6 +61,7 @@ class Run : public CheckedRun {
 
  private:
   using TypedChecks = ProtocolChecks<P, Checks>;
+  using CheckedRun::Observe;  // it needs the text of P's values, which only a driver compiles
 };
 
 }  // namespace stampede

@@ -196,6 +196,7 @@ FaultBudget GroupBudgetOf(const Cluster<P>& cluster, const ReplicaGroup& group) 
   if constexpr (internal::has::GroupBudget<P>) budget = P::GroupBudget(cluster, group);
   if (budget.crashes == FaultBudget::kAnyMinority)
     budget.crashes = internal::DeclaredBudget(group).crashes;
+  budget.restarts = budget.restarts && group.role->restarts;
   if constexpr (internal::has::Budget<P>) {
     FaultBudget all = P::Budget(cluster);
     if (all.crashes == FaultBudget::kAnyMinority) all.crashes = budget.crashes;

@@ -292,6 +292,7 @@ void CheckedRun::Wait(Time end) {
 bool CheckedRun::Do(const Command& command) {
   if (std::holds_alternative<BeginExam>(command)) return BeginPostRecovery();
   if (const auto* invoke = std::get_if<InvokeOperation>(&command)) {
+    STAMPEDE_CHECK(values_ != nullptr, "a Run gets its operations through Invoke()");
     return Invoke(*invoke, [&] {
       const bool is_read =
           values_->Enqueue(invoke->operation, invoke->client.index(), world_->nodes()).ok();
