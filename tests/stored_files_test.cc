@@ -127,6 +127,12 @@ TEST(Version2, CanHoldEveryRecordedRun) {
   }
 }
 
+// A cluster of commit 41c90fad, which had these numbers, can be upgraded one process at a time.
+TEST(ShippedServers, AcceptThePeersOfTheLastRelease) {
+  EXPECT_LE(stampede::Vsr::kBehaviour - stampede::Vsr::kEarlierPeerBehaviours, 1U);
+  EXPECT_LE(stampede::Raft::kBehaviour - stampede::Raft::kEarlierPeerBehaviours, 5U);
+}
+
 // A trace of an earlier behaviour is not refused, and most of it still applies.
 TEST(StoredTraces, ReplayTolerantlyAndSayHowManyDecisionsApplied) {
   for (const auto& [name, text] : Samples("traces-1")) {

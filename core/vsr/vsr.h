@@ -27,6 +27,8 @@ struct Vsr {
   static constexpr std::string_view kName = "vsr";
   static constexpr std::string_view kTitle = "Viewstamped Replication";
   static constexpr std::uint32_t kBehaviour = 2;
+  // A server also takes peers of behaviour 1: their backups only wait longer for a view change.
+  static constexpr std::uint32_t kEarlierPeerBehaviours = 1;
   static constexpr Guarantees kGuarantees = {Guarantee::kTermsRestartWithEpochs,
                                              Guarantee::kConvergesWhenIdle,
                                              Guarantee::kFinishesRecovery};

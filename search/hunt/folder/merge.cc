@@ -315,7 +315,10 @@ HuntSummary HuntMerger::Finish() {
   }
   for (HuntGroup& each : merged_.groups) {
     if (each.folder.empty()) continue;
-    auto report = ReadReportFile(each.folder + "/" + kReportFile);
+    const std::string file = each.folder + "/" + kReportFile;
+    auto report = ReadReportFile(file);
+    if (std::error_code unknown; !report.ok() && std::filesystem::exists(file, unknown))
+      merged_.damaged.emplace_back(report.status().message());
     if (!report.ok()) continue;
     // The summary must name the nodes of the run that the report shows.
     each.group.summary = report->shown_violation().summary;

@@ -161,6 +161,12 @@ absl::Status Upgrade(HuntSummary& summary, const ProtocolRegistry& protocols) {
 
 void UpgradeReport(Json& report) {
   EraseKeys(report, {"asides", "worths", "story_signature", "needs", "path", "outline"});
+  if (!report.contains("timeline") || !report["timeline"].contains("rows")) return;
+  for (Json& row : report["timeline"]["rows"]) {
+    EraseKeys(row, {"type"});
+    if (row.contains("omitted") && (row["omitted"] == "unrelated" || row["omitted"] == "repeated"))
+      row["omitted"] = "low-rank";
+  }
 }
 
 void UpgradeEntry(Json& entry) {

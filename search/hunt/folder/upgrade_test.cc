@@ -70,6 +70,18 @@ TEST(FolderUpgrade, DropsTheUnusedKeysOfAReport) {
   EXPECT_EQ(report.count, 2);
 }
 
+TEST(FolderUpgrade, ReadsTheTimelineOfCommit41c90fad) {
+  Json json = *ParseJson(R"({"timeline": {"rows": [
+    {"kind": "step", "omitted": "no", "step": 1, "node": "r0", "type": "boot"},
+    {"kind": "step", "omitted": "unrelated", "step": 2, "node": "r1", "type": "Prepare"},
+    {"kind": "step", "omitted": "repeated", "step": 3, "node": "r1", "type": "Prepare"}]}})");
+  UpgradeReport(json);
+  FindingReport report;
+  ASSERT_EQ(FromJson(json, report), absl::OkStatus());
+  EXPECT_EQ(report.timeline.rows.size(), 3U);
+  EXPECT_EQ(report::BriefRows(report.timeline).size(), 1U);
+}
+
 TEST(FolderUpgrade, DropsTheRunsThatACorpusExcused) {
   HuntState state;
   state.conditions.emplace().corpus.entries_run = 2;
