@@ -401,6 +401,21 @@ std::string TraceNameOf(const NamedRun& run) {
   return "replayed-" + StemOf(run.name) + ".trace.jsonl";
 }
 
+// Writes the requested files again, so that they have the same verdict as this command.
+absl::Status WriteFilesOf(const scenario::Scenario& failing, const NamedRun& run,
+                          const ReplayOptions& options) {
+  if ((options.trace + options.out + options.scenario + options.history).empty())
+    return absl::OkStatus();
+  const auto source = internal::SourceOfScenario(run.source->protocol(), failing);
+  ReplayOutput recording(options, ArgumentsFor(run, options));
+  if (auto status = recording.OpenTrace(source->protocol(), TraceNameOf(run)); !status.ok())
+    return status;
+  const auto made = source->Make(recording.outputs());
+  if (!made.ok()) return made.status();
+  std::cout << "The files that were written hold that failing run.\n";
+  return recording.WriteFiles(*source, made->outcome);
+}
+
 // If the run lacks its stored failure, prints what speaks against a fix, and adds it to `evidence`.
 void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::MadeRun& made) {
   using Depth = internal::SearchChoice::Depth;
@@ -416,6 +431,8 @@ void RecheckPass(const NamedRun& run, const ReplayOptions& options, internal::Ma
               << "\n";
     if (!rechecked.failing_run.empty())
       std::cout << "Replay it:   " << command(rechecked.failing_run) << "\n";
+    if (const auto status = WriteFilesOf(*rechecked.failing, run, options); !status.ok())
+      made.evidence.parts.push_back(RefuseInput(status));
   }
   internal::Evidence searched = EvidenceOf(rechecked, command);
   if (!rechecked.doubts.empty()) std::cout << "Near these steps: ";

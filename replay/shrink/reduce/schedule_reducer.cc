@@ -584,31 +584,19 @@ class ScheduleReducer {
 
   // The scenario of the schedule that Fails() ran last.
   scenario::Scenario Written(Leaps leaps) const {
-    scenario::Scenario schedule = scenario::EmptyRecording();
-    if (!ending_.empty()) {
-      schedule.liveness_bound = scenario_.liveness_bound;
-      schedule.exam = scenario_.exam;
-    }
-    schedule.title = scenario_.title;
-    schedule.why = scenario_.why;
-    schedule.protocol = scenario_.protocol;
-    schedule.options = scenario_.options;
-    schedule.knobs = scenario_.knobs;
-    schedule.ordered = scenario_.ordered;
+    // It keeps the setup, whichever keys that has, and drops what the exact steps replace.
+    const scenario::Scenario empty = scenario::EmptyRecording();
+    scenario::Scenario schedule = scenario_;
+    const auto reset = [&](auto... fields) { ((schedule.*fields = empty.*fields), ...); };
+    using S = scenario::Scenario;
+    reset(&S::steps, &S::workload, &S::random, &S::latency_min, &S::latency_max, &S::disk_latency,
+          &S::connection_per_call, &S::bounds_on_leaders);
+    reset(&S::expect, &S::passes_without_defect, &S::text, &S::remark, &S::flexible, &S::finding,
+          &S::stops_midway, &S::ends_exactly, &S::tries_ending, &S::is_strict);
+    if (ending_.empty()) reset(&S::liveness_bound, &S::exam);
     if (spec_.settings.network.ordered && HasObjectStore(protocol_.vocabulary().roles))
       schedule.connection_per_call = spec_.settings.network.connection_per_call;
-    schedule.defect = scenario_.defect;
-    schedule.saboteur = scenario_.saboteur;
     schedule.replicas = spec_.replicas;
-    schedule.clients = scenario_.clients;
-    schedule.groups = scenario_.groups;
-    schedule.first_version = scenario_.first_version;
-    schedule.byzantine = scenario_.byzantine;
-    schedule.disks = scenario_.disks;
-    schedule.disable = scenario_.disable;
-    schedule.network_salt = scenario_.network_salt;  // also determines the clock offsets
-    schedule.entropy_salt = scenario_.entropy_salt;
-    schedule.clock_offset_max = scenario_.clock_offset_max;
     schedule.manual_delivery = true;
     schedule.manual_timers = true;
     schedule.expect.violation = scenario_.expect.violation;

@@ -439,7 +439,9 @@ void HuntCorpus::Note(const CorpusVerdict& verdict) {
   // A nightly hunt must not fail forever because the code has outgrown the files of a fixed bug.
   if (!entry.fixed.empty() && verdict.undecided.empty()) evidence.undecided = 0;
   // The signature of its failure may have changed since it was added, as when a line has moved.
-  if (!internal::Decide(evidence).passed()) open_.insert({entry.signature, verdict.signature});
+  // An entry that cannot show its bug must not keep a new finding of that bug out.
+  if (verdict.has_violation()) open_.insert(verdict.signature);
+  if (verdict.fails) open_.insert(entry.signature);
   if (verdict.interrupted) return;  // the hunt says so
   if (verdict.has_violation()) {
     const bool is_allowed =

@@ -116,6 +116,15 @@ def test_an_entry_whose_trace_still_fails_is_not_fixed(project):
     assert files(project) == before
 
 
+def test_an_entry_that_cannot_be_run_keeps_no_new_finding_out(project):
+    (story,) = project.glob("corpus/*/*/story.json")
+    story.write_text("{")
+    for trace in project.glob("corpus/*/*/*.zst"):
+        trace.unlink()
+    said = call(project, *HUNT, "--replicas=2", "--seed=1", edits="bug")[1]
+    assert len(list(project.glob("corpus/*/*/story.json"))) == 2, said
+
+
 def test_an_entry_that_passes_is_marked_and_then_pruned(project):
     (entry,) = project.glob("corpus/*/*/entry.json")
     assert call(project, *COMMANDS["hunt"])[0] == 0 and json.loads(entry.read_text())["fixed"]

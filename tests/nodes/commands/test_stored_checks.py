@@ -258,3 +258,35 @@ def test_a_guarantee_that_changes_the_run_is_kept_whatever_fails(tmp_path):
     for words in ["replay", project.trace], ["run", project.test, "--search=none"]:
         code, said = project.do(node, *words)
         assert code == 1 and "KeyError" in said, said
+
+
+PRIMARY = """
+import sys, stampede
+
+class Node(stampede.Node):
+    def on_request(self, request):
+        if self.env.id != 0:
+            return
+        if request["type"] == "read":
+            return self.env.reply(request, self.env.disk.get("value"))
+        self.env.disk.put("value", request["value"])
+        if "fixed" in sys.argv:
+            self.env.disk.sync()
+        self.env.reply(request)
+
+stampede.serve(Node, name="t", workload="register", faults=stampede.Faults(crashes=0),
+               progress="whole-network")
+"""
+
+
+def test_a_shrunk_finding_keeps_what_its_hunt_waived(tmp_path, node):
+    (tmp_path / "node.py").write_text(PRIMARY)
+    project = Project(tmp_path, node(), "--waive=every-node-responds", "--seed=1")
+    assert "every-node-responds" in json.loads(project.test.read_text())["waives"]
+
+
+def test_a_replay_that_fails_writes_a_trace_that_fails(tmp_path):
+    scenario = {"protocol": "vsr", "defect": "reply-before-commit", "expect": "pass"}
+    (tmp_path / "s.json").write_text(json.dumps(scenario | {"steps": [{"invoke": "put x 1"}]}))
+    assert stampede("replay", "s.json", "--trace=t.jsonl", cwd=tmp_path)[0] == 1
+    assert stampede("replay", "t.jsonl", cwd=tmp_path)[0] == 1
