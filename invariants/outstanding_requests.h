@@ -105,11 +105,6 @@ class OutstandingRequests {
     return nullptr;
   }
 
-  bool IsOutstanding(std::size_t client, OperationNumber number) {
-    return std::ranges::any_of(Of(client), [&](const Request& request) {
-      return request.number == number && !request.done;
-    });
-  }
   // Whether Undecided() may miss a write, because it was given up too long ago.
   bool forgot() const { return forgot_; }
 

@@ -69,7 +69,6 @@ struct RunTraits {
   bool runs_are_slow = false;
   bool steps_are_opaque = false;
   bool has_threads = false;
-  bool may_lack_calls = false;
   bool has_server_faults = false;
 };
 

@@ -40,11 +40,6 @@ inline bool FullDiskBlocksSyncs(const Vocabulary& words) {
   return !words.is_of_binaries();
 }
 
-// The simulated kernel may lack a call, which leaves a run undecided.
-inline bool MayLackCalls(const Vocabulary& words) {
-  return words.traits.may_lack_calls;
-}
-
 }  // namespace stampede
 
 #endif  // STAMPEDE_SIM_TRAITS_OF_RUNS_H_

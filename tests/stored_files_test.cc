@@ -110,23 +110,6 @@ TEST_P(StoredScenarios, AreTheSameOnceWrittenInTheCurrentVersion) {
   }
 }
 
-// Baselines get scenarios in that form.
-TEST(Version2, CanHoldEveryRecordedRun) {
-  const Vocabulary words = Vsr().vocabulary();
-  const auto runs = Vsr().Open({}).value();
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    scenario::Scenario recorded;
-    RunOutputs outputs;
-    outputs.scenario = &recorded;
-    runs->Record(seed, outputs);
-    const std::string text = WriteScenario(recorded, words, "");
-    const std::string older = InVersion2IfPossible(text, words, Vsr().usual_config());
-    EXPECT_THAT(older, HasSubstr(R"("version":2)"));
-    EXPECT_THAT(older, testing::Not(testing::ContainsRegex("ends_exactly|strict|permanently")));
-    EXPECT_EQ(WriteScenario(ParseScenario(older, words).value(), words, ""), text);
-  }
-}
-
 // A cluster of commit 41c90fad, which had these numbers, can be upgraded one process at a time.
 TEST(ShippedServers, AcceptThePeersOfTheLastRelease) {
   EXPECT_LE(stampede::Vsr::kBehaviour - stampede::Vsr::kEarlierPeerBehaviours, 1U);

@@ -54,7 +54,6 @@ ProtocolFacts FactsOf(const ClusterPlan& plan) {
   vocabulary.traits = {.runs_are_slow = true,
                        .steps_are_opaque = true,
                        .has_threads = true,
-                       .may_lack_calls = true,
                        .has_server_faults = true};
   vocabulary.versions = plan.versions;
   return {.vocabulary = vocabulary,

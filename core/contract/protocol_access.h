@@ -391,11 +391,6 @@ constexpr std::size_t MessageTypeCount() {
   return std::variant_size_v<typename P::Message>;
 }
 
-template <class P>
-constexpr std::size_t StatusCount() {
-  return EnumCount<StatusOf<P>>();
-}
-
 namespace internal {
 template <class Variant, std::size_t... kIndex>
 constexpr auto TypeNames(std::index_sequence<kIndex...>) {

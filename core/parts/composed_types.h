@@ -73,7 +73,6 @@ struct PartRoute {
 // Message number `kType` of a part, on its way. Its text and JSON are those of `message`.
 template <class Part, std::size_t kType>
 struct PartMessage {
-  using MessageOfPart = Part;
   using Inner = std::variant_alternative_t<kType, typename Part::Protocol::Message>;
   Inner message;
   PartRoute route;
@@ -96,7 +95,6 @@ struct PartMessage {
 
 template <class Part>
 struct PartTimer {
-  using TimerOfPart = Part;
   TimerOf<typename Part::Protocol> timer{};
   std::optional<std::uint8_t> session;  // with this group; none: the timer is the member's
   STAMPEDE_FIELDS(PartTimer, timer, session)

@@ -357,29 +357,6 @@ std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary) {
   return remark;
 }
 
-std::string InVersion2IfPossible(std::string text, const Vocabulary& vocabulary,
-                                 const std::string& usual_config) {
-  Json scenario = ParseJson(text).value_or(Json());
-  if (!scenario.contains("steps") || scenario["ends_exactly"] != true) return text;
-  for (Json& step : scenario["steps"]) {
-    if (!step.contains("heal")) continue;
-    if (step["heal"] == "all") return text;
-    if (step["heal"] == "permanently") step["heal"] = "all";
-  }
-  scenario["version"] = 2;
-  RenameKey(scenario, "post_recovery", "exam");
-  for (const char* key : {"ends_exactly", "tries_ending", "strict"}) scenario.erase(key);
-  if (HasObjectStore(vocabulary.roles))
-    AddDefaults(scenario, "network", {{"connection_per_call", true}});
-  if (vocabulary.is_of_binaries()) {
-    const Json usual = ParseJson(usual_config).value_or(Json::object());
-    Json settings = FormerSettings(vocabulary);
-    for (auto& [key, value] : settings.items()) value = usual.value(key, value);
-    AddDefaults(scenario, "options", settings);
-  }
-  return JsonLine(scenario);
-}
-
 bool MigrateSettingsOfTrace(Json& settings, const Vocabulary& vocabulary) {
   if (!vocabulary.is_of_binaries()) return false;
   AddDefaults(settings, FormerSettings(vocabulary));

@@ -20,12 +20,6 @@ absl::Status CheckVersion(const Json& version, int latest, const std::string& wh
 // Returns sentences for the user if the file may no longer test what it did, and otherwise "".
 std::string MigrateScenario(Json& scenario, const Vocabulary& vocabulary);
 
-// The same run in version 2, if the file ends exactly and needs nothing else of version 3, and
-// otherwise the text itself. Every build that can be a baseline reads that version. `usual_config`
-// is the protocol's.
-std::string InVersion2IfPossible(std::string text, const Vocabulary& vocabulary,
-                                 const std::string& usual_config);
-
 // Gives the settings of a stored run of binaries the defaults of their time, and moves them to the
 // current kernel. Returns whether they had an older kernel.
 bool MigrateSettingsOfTrace(Json& settings, const Vocabulary& vocabulary);

@@ -72,9 +72,6 @@ struct RunShape {
 };
 // Draws the shape of the run of `seed`, with at most `most` steps before healing.
 RunShape DrawRunShape(Strategy strategy, std::uint64_t seed, std::uint64_t most);
-inline std::uint64_t FaultEventsOf(Strategy strategy, std::uint64_t seed, std::uint64_t most) {
-  return DrawRunShape(strategy, seed, most).fault_events;
-}
 
 // The strategy alone, for one group of replicas.
 std::unique_ptr<SeededAdversary> NewAdversary(Strategy strategy);

@@ -17,7 +17,6 @@
 #include "stampede/replay/same_finding.h"
 #include "stampede/replay/trace.h"
 #include "stampede/scenarios/internal/finding_json.h"
-#include "stampede/scenarios/internal/migrate.h"
 #include "stampede/sim/engine/checked_run.h"
 #include "stampede/sim/engine/type_numbers.h"
 
@@ -27,14 +26,12 @@ namespace {
 // Scripts and nodes may print other lines.
 constexpr char kAnswerPrefix[] = "stampede-build ";
 constexpr char kRunHasDied[] = "died";
-constexpr char kBaselineIsTooOld[] =
-    "the baseline was built with an earlier Stampede, which cannot be compared";
 // A command may have to compile its program first.
 constexpr std::chrono::seconds kTimeToGreet{120};
 
 // Increase the last number when a request or an answer changes.
 std::string GreetingOf(const std::string& version) {
-  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 3)");
+  return absl::StrCat(version, " (simulator ", kWorldBehaviour, ", requests 4)");
 }
 
 void RemoveUnknownSettings(Json& options, const Json& usual) {
@@ -102,8 +99,7 @@ class BuildServer {
     }
     if (request.scenario.empty() && !request.seed_to_record.has_value()) {
       if (request.seeds.empty())
-        answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config(), build_.sources,
-                        /*has_digests=*/true};
+        answer.facts = {build_.id, build_.defect, runs_->protocol().usual_config(), build_.sources};
       return answer;
     }
     if (!request.is_careful) return RunOne(request);
@@ -227,11 +223,10 @@ std::string RowOf(const Violation& violation) {
 
 BuildRequest BuildRequest::ToRun(const ProtocolDriver& protocol, std::string scenario) {
   const Vocabulary vocabulary = protocol.vocabulary();
-  return {
-      .protocol = std::string(protocol.name()),
-      .scenario = InVersion2IfPossible(std::move(scenario), vocabulary, protocol.usual_config()),
-      .messages = {vocabulary.messages.begin(), vocabulary.messages.end()},
-      .timers = {vocabulary.timers.begin(), vocabulary.timers.end()}};
+  return {.protocol = std::string(protocol.name()),
+          .scenario = std::move(scenario),
+          .messages = {vocabulary.messages.begin(), vocabulary.messages.end()},
+          .timers = {vocabulary.timers.begin(), vocabulary.timers.end()}};
 }
 
 void ServeBuild(const ServedBuild& build, int in, int out) {
@@ -264,19 +259,14 @@ void ServeBuild(const ServedBuild& build, int in, int out) {
   }
 }
 
-absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Spawn(
-    const std::string& line, const std::function<bool()>& stop) {
-  auto process = LineProcess::Spawn(
-      {.path = "/bin/sh", .arguments = {"sh", "-c", line}, .keeps_errors = true});
-  if (!process.ok()) return process.status();
-  return std::unique_ptr<BuildProcess>(new BuildProcess(*std::move(process), stop));
-}
-
 absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command& command) {
-  const std::string shell(absl::StripAsciiWhitespace(command.shell));
-  auto process = Spawn(shell + " " + command.arguments, command.stop);
-  if (!process.ok()) return process;
-  const auto greeting = (*process)->ReadLine(kAnswerPrefix, kTimeToGreet);
+  const std::string line =
+      absl::StrCat(absl::StripAsciiWhitespace(command.shell), " ", command.arguments);
+  auto spawned = LineProcess::Spawn(
+      {.path = "/bin/sh", .arguments = {"sh", "-c", line}, .keeps_errors = true});
+  if (!spawned.ok()) return spawned.status();
+  std::unique_ptr<BuildProcess> process(new BuildProcess(*std::move(spawned), command.stop));
+  const auto greeting = process->ReadLine(kAnswerPrefix, kTimeToGreet);
   const std::string own = GreetingOf(command.version);
   if (greeting.ok() && *greeting == own) return process;
   if (greeting.ok()) {
@@ -284,13 +274,6 @@ absl::StatusOr<std::unique_ptr<BuildProcess>> BuildProcess::Start(const Command&
                                                       *greeting, ", and this program with ", own));
   }
   if (!absl::IsUnavailable(greeting.status())) return greeting.status();
-  // A version without baselines works, but its help lacks the option.
-  const auto prints = [&](const std::string& arguments, const std::string& prefix) {
-    const auto asked = Spawn(shell + " " + arguments, command.stop);
-    return asked.ok() && (*asked)->ReadLine(prefix, kTimeToGreet).ok();
-  };
-  if (prints("hunt --help-all", "--keep-going") && !prints("hunt --help-all", "--baseline"))
-    return absl::FailedPreconditionError(kBaselineIsTooOld);
   return absl::UnavailableError(absl::StrCat(greeting.status().message(),
                                              "\nThe command must take Stampede's arguments, as "
                                              "`stampede --node 'python3 old/node.py'` does"));
@@ -314,12 +297,7 @@ void BuildProcess::Send(BuildRequest request) {
 absl::StatusOr<BuildAnswer> BuildProcess::Receive() {
   const auto line = ReadLine(kAnswerPrefix);
   if (!line.ok()) return line.status();
-  if (*line != kRunHasDied) {
-    auto answer = ReadResult<BuildAnswer>(*line);
-    if (answer.ok() && !answer->facts.id.empty() && !answer->facts.has_digests)
-      return absl::FailedPreconditionError(kBaselineIsTooOld);
-    return answer;
-  }
+  if (*line != kRunHasDied) return ReadResult<BuildAnswer>(*line);
   if (request_.is_careful) return Fail("it crashed outside of a run");
   request_.is_careful = true;
   return Ask(request_);

@@ -68,9 +68,7 @@ struct BuildFacts {
   std::string defect;
   std::string usual_config;
   BuildSources sources;
-  // A build that does not send this is refused: its steps cannot be compared with ours.
-  bool has_digests = false;
-  STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config, sources, has_digests)
+  STAMPEDE_FIELDS(BuildFacts, id, defect, usual_config, sources)
 };
 
 struct BuildAnswer {
@@ -117,7 +115,6 @@ class BuildProcess {
 
   // Apart, so that two builds can work at once. Each Send() needs one Receive().
   void Send(BuildRequest request);
-  // A request for the facts gets a FailedPreconditionError if the build cannot be compared.
   absl::StatusOr<BuildAnswer> Receive();
   absl::StatusOr<BuildAnswer> Ask(BuildRequest request) {
     Send(std::move(request));
@@ -129,8 +126,6 @@ class BuildProcess {
  private:
   BuildProcess(std::unique_ptr<LineProcess> process, std::function<bool()> stop)
       : process_(std::move(process)), stop_(std::move(stop)) {}
-  static absl::StatusOr<std::unique_ptr<BuildProcess>> Spawn(const std::string& line,
-                                                             const std::function<bool()>& stop);
   absl::StatusOr<std::string> ReadLine(const std::string& prefix,
                                        std::optional<std::chrono::seconds> limit = std::nullopt);
   absl::Status Fail(const std::string& how);

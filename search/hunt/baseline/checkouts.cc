@@ -145,6 +145,7 @@ absl::Status CheckCompiledSources(const BuildSources& own, const BuildSources& b
   if (own.directory == baseline.directory) return absl::OkStatus();
   for (const fs::path& old : FilesOf(baseline.directory)) {
     if (std::ranges::count(kExtensions, old.extension().string()) == 0) continue;
+    if (old.string().ends_with("_test.go")) continue;  // `go build` leaves it out
     const fs::path name = old.lexically_relative(baseline.directory);
     const fs::path now = own.directory / name;
     if (!Exists(now) || ContentOf(old) == ContentOf(now)) continue;

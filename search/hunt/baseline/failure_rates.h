@@ -1,5 +1,5 @@
 // What the numbers of failures on two builds prove. Runs are independent, so given the sum of both
-// numbers, this build's share is at most binomial. docs/ci.md states the rules.
+// numbers, this build's share is at most binomial. search/README.md states the rules.
 #ifndef STAMPEDE_HUNT_BASELINE_FAILURE_RATES_H_
 #define STAMPEDE_HUNT_BASELINE_FAILURE_RATES_H_
 

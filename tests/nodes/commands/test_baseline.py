@@ -318,7 +318,7 @@ def test_a_baseline_with_the_same_installed_code_excuses_nothing(
 
 @pytest.mark.parametrize(
     ("changed", "is_rebuilt", "expected"),
-    [("log.cc", False, 1), ("log.cc", True, 0), ("README.md", False, 0)],
+    [("log.cc", False, 1), ("log.cc", True, 0), ("README.md", False, 0), ("a_test.go", False, 0)],
 )
 def test_a_baseline_with_the_same_program_excuses_nothing(tmp_path, changed, is_rebuilt, expected):
     for version in "old", "new":
@@ -457,9 +457,7 @@ def test_a_baseline_that_fails_later_excuses_nothing(tmp_path):
     "baseline",
     [
         "echo 'stampede-build 99.0' #",
-        """f() { [ "$1" = hunt ] && echo '  --keep-going'; }; f""",  # from before baselines
-        f"""f() {{ {COMMAND} "$@" | sed -u 's/requests 3/requests 2/'; }}; f""",
-        f"""f() {{ {COMMAND} "$@" | sed -u 's/,.has_digests.:true//'; }}; f""",
+        f"""f() {{ {COMMAND} "$@" | sed -u 's/requests 4/requests 3/'; }}; f""",
     ],
 )
 def test_another_version_excuses_nothing(baseline):

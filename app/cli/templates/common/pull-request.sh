@@ -157,6 +157,7 @@ case $hunt:$doubts in
     result="cannot tell whether a failure is new. Fixing the open bug would settle that. See $findings/hunt"
     warn "The hunt $result."
     [ "$hunt" = 0 ] || result="FAILED, because it $result" ;;
+  4:*undeclared*) result="FAILED, because a guarantee is neither declared nor waived. See $findings/hunt" ;;
   4:*) result="FAILED, because too little was checked" ;;
   *) result="FAILED with exit code $hunt" ;;
 esac
