@@ -270,6 +270,7 @@ func fieldsOf(of reflect.Type) []field {
 		case one.Tag.Get("stampede") == "-" || one.Name == "_":
 		case one.Type == reflect.TypeOf(&Env{}) || one.PkgPath == "time" && one.Type == reflect.TypeOf(time.UTC):
 		case one.Type == reflect.TypeOf(&sync.Mutex{}).Elem() || one.Type == reflect.TypeOf(&sync.RWMutex{}).Elem():
+		case isProtobuf(of) && (one.Name == "state" || one.Name == "sizeCache"): // its runtime's caches
 		default:
 			tagged := one.Tag.Get("json") == "-"
 			all = append(all, field{i, one.Name, !one.IsExported() && !one.Anonymous || tagged, tagged})
@@ -279,6 +280,11 @@ func fieldsOf(of reflect.Type) []field {
 		fields[of] = all
 	}
 	return all
+}
+
+func isProtobuf(of reflect.Type) bool {
+	_, has := reflect.PointerTo(of).MethodByName("ProtoReflect")
+	return has
 }
 
 // A comparer compares two shapes once.

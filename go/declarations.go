@@ -77,7 +77,7 @@ func encodeWhole(value any, how use) []byte {
 	if name := lostField(reflect.ValueOf(value), how); name != "" {
 		current.refuse(fmt.Sprintf("a %T has a field that its JSON leaves out: %s", value, name),
 			"Export the field, or tag it with `stampede:\"-\"` if it does not matter."+
-				" If MarshalJSON has a pointer receiver, pass a pointer.")
+				" Wrap a library's type in one with MarshalJSON. If MarshalJSON has a pointer receiver, pass a pointer.")
 	}
 	return text
 }

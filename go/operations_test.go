@@ -31,6 +31,18 @@ func TestAnAnswerWithAnUnexportedFieldIsRefused(t *testing.T) {
 	}
 }
 
+type generated struct {
+	state     *int
+	sizeCache int32
+	Value     int
+}
+
+func (*generated) ProtoReflect() {}
+
+func TestTheCachesOfAProtobufMessageAreNoPartOfIt(t *testing.T) {
+	expect(t, string(encodeWhole(&generated{new(int), 2, 7}, carried)), `{"Value":7}`)
+}
+
 func TestStatesOfAModelAreComparedByContent(t *testing.T) {
 	var known states
 	for place, equal := range [][]any{

@@ -61,16 +61,16 @@ def check_node(node_class: type, declared: Iterable[object], sources: Sequence[s
         is_plain = inspect.isfunction(inspect.getattr_static(node_class, name, None))
         forms = [["self", *parameters]] if is_plain else []
         check_function(f"{node_class.__name__}.{name}", getattr(node_class, name, None), *forms)
-    handlers = {_stem(name)[2:]: name for name in _METHODS if name.startswith("on_")}
+    # Any other handler that is missing raises an exception when it is needed.
     stems = {_stem(str(name)) for name in declared}
     for name in dir(node_class):
         stem = _stem(name)[2:]
         if name.lower().startswith("on") and name not in _METHODS and stem not in stems:
             import difflib  # most programs are spared this import
 
-            meant = difflib.get_close_matches(stem, handlers, n=1, cutoff=0.8)
-            if meant and _is_only_defined(name, sources):
+            is_near = difflib.get_close_matches(stem, ["start"], cutoff=0.8)
+            if is_near and _is_only_defined(name, sources):
                 sys.exit(
                     f"stampede: {node_class.__name__}.{name} is never called."
-                    f" Did you mean {handlers[meant[0]]}?"
+                    " Did you mean on_start?"
                 )

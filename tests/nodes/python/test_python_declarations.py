@@ -55,6 +55,7 @@ HELPERS = """
     def on_started(self): pass  # the program calls it
     def on_sync(self, sender): pass  # for getattr, by the type of a message
     def on_write(self, request): pass  # for getattr, by the type of a request
+    def on_timers(self): pass  # for getattr, by a field of a message
     def start(self): pass
     on_timer = staticmethod(lambda timer: None)
     on_synced = classmethod(lambda cls, token: None)
