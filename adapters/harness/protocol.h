@@ -190,7 +190,8 @@ struct WithWorkload : WorkloadMembers<P, P> {
       } else {
         static_assert(
             std::constructible_from<Own, ClientTimer>,
-            "Timer needs an enumerator kAskAgain, or an alternative harness::ClientTimer");
+            "Timer needs an enumerator kAskAgain, or an alternative harness::ClientTimer. The "
+            "workload's clients set it, and your OnTimer never gets it");
         return Own(ClientTimer::kAskAgain);
       }
     }

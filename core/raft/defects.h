@@ -1,7 +1,7 @@
 // Planted defects, most of them known bugs of real implementations, that can be switched on, one at
 // a time. Some reported bugs turned out to be harmless, and no check may report them. Each defect
-// is inside the function that takes the decision, guarded by Planted(). docs/raft-bugs.md is their
-// catalogue.
+// is inside the function that takes the decision, guarded by Planted(). core/raft/CHECKS.md is
+// their catalogue.
 #ifndef STAMPEDE_CORE_RAFT_DEFECTS_H_
 #define STAMPEDE_CORE_RAFT_DEFECTS_H_
 

@@ -244,7 +244,7 @@ inline constexpr auto kFaultTable = [] {
       {kClockSetBack, "clock-set-back", kWallClock, kPartial, kCause, "",
        "a node's wall clock steps back, and is corrected later", &NodeFaults::clock_set_back},
       {kStall, "stall", kThreads, kPartial, kCause, "",
-       "a thread of a binary stops for a moment, while the node's other threads continue", kNoField},
+       "a thread of a binary stops for some time, while the node's other threads continue", kNoField},
       {kAction, "action", kActions, kPartial, kCause, "",
        "an operator starts an action that the cluster file or the project declares", kNoField},
       {kStop, "stop", kServers, kOutage, kCause, "",

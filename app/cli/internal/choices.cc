@@ -224,9 +224,9 @@ void ChoiceOptions::AddProfile(Subcommand& command, const Program& program) {
   command.Add("--faults", faults_,
               "Inject only these fault types, such as drop,crash, see `" +
                   program.Typed("list faults") + "`; or none");
-  command.Add(
-      "--no-faults", no_faults_,
-      "Inject all fault types except these. A family stands for several: lasting, disk or clock");
+  command.Add("--no-faults", no_faults_,
+              "Inject all fault types except these. A family stands for several: lasting, disk, "
+              "clock or store");
   command.Add(
       "--fault-rate", fault_rates_,
       "Inject this fault type at this rate in every run, such as drop=0.02; may be repeated");

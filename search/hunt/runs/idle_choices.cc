@@ -257,6 +257,9 @@ std::vector<std::string> FaultsThatAreOff(const SeededRuns& runs, const FaultCho
   if (protocol.has_disks() && !in_some_budget(&FaultBudget::wipes)) off.emplace_back("wiped disks");
   if (!in_some_budget([](const FaultBudget& budget) { return budget.byzantine > 0; }))
     off.emplace_back("Byzantine nodes");
+  const auto is_left_out = [&chosen](const FaultRow& row) { return !chosen.Allows(row.kind); };
+  if (std::ranges::any_of(kFaultTable, is_left_out))
+    off.emplace_back("those that the options leave out");
   return off;
 }
 

@@ -79,10 +79,11 @@ bool ServerFaults::ChooseLongStalls(const AnyWorld& world) {
     return std::ranges::all_of(std::array{kStall, kPause, kStop, kPartition},
                                [&](FaultKind kind) { return MayInject(shape_, kind, node); });
   };
+  const std::uint32_t share = std::min<std::uint32_t>(
+      kMillion / 4, shape_.faults.RateOf(FaultKind::kStall).value_or(kMillion));
   if (shape_.replicas < 3 || shape_.clients == 0 || !shape_.sockets ||
-      shape_.faults.RateOf(FaultKind::kStall) == 0U ||
       !std::ranges::all_of(ReplicaSet::First(shape_.replicas), is_exposed) ||
-      !Chance(SubKey(key_, "long stalls"), kMillion / 4))
+      !Chance(SubKey(key_, "long stalls"), share))
     return false;
   kinds_ = {FaultKind::kStall};
   stops_early_.reset();

@@ -236,3 +236,8 @@ def test_a_clean_hunt_ends_with_four_lines():
     assert "checked for safety only" in unchecked
     said = stampede("hunt", "abd", "--seed=1", "--runs=10", "--coverage")[1]
     assert "Standard checks that are off" in said and "durable-term (term, vote)" in said
+
+
+def test_a_clean_hunt_says_that_its_options_left_faults_out():
+    said = stampede("hunt", "abd", "--seed=1", "--runs=20", "--no-faults=lasting")[1]
+    assert "Byzantine nodes, those that the options leave out" in said, said
