@@ -45,6 +45,7 @@ class TraceSource final : public RunSource {
   const scenario::Scenario* scenario() const override {
     return scenario_.has_value() ? &*scenario_ : nullptr;
   }
+  std::uint64_t StoredSteps() const override { return StepsOfTrace(text_); }
   // Each replay reads the whole trace into memory.
   bool is_cheap_to_repeat() const override { return text_.size() <= std::size_t{16} << 20; }
 

@@ -40,6 +40,8 @@ class RunSource {
   const StoredCheck& check() const { return check_; }
   // The scenario that is run, as it was written; null if there is none.
   virtual const scenario::Scenario* scenario() const { return nullptr; }
+  // The steps that the run had when it was stored; 0 if that is not known.
+  virtual std::uint64_t StoredSteps() const { return 0; }
   // False if a second Make() may exceed the memory limit of a run.
   virtual bool is_cheap_to_repeat() const { return true; }
 

@@ -109,6 +109,9 @@ absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabu
 // Reads only the end of the trace. Returns nothing if there is no violation, or if it is damaged.
 std::optional<TracedFailure> FailureOfTrace(std::string_view text);
 
+// The number of steps that the end line names; 0 if it is damaged.
+std::uint64_t StepsOfTrace(std::string_view text);
+
 // The line of one step of a trace, with all that it leaves to earlier lines; "" where there is
 // none.
 std::string StepLine(std::string_view text, std::uint64_t step);

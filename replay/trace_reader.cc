@@ -500,16 +500,32 @@ absl::StatusOr<Trace> ParseTrace(std::string_view text, const Vocabulary& vocabu
   return reader.Finish();
 }
 
-std::optional<TracedFailure> FailureOfTrace(std::string_view text) {
+namespace {
+
+// The last line is number 0. An editor may have added empty lines.
+Json LineFromEnd(std::string_view text, int number) {
   std::string copy;
   text = PlainText(text, copy).value_or("");
-  // The violation is the last line but one. An editor may have added empty lines.
-  for (int lines = 0; lines < 2; ++lines) {
+  for (; number >= 0; --number) {
     text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
     const std::size_t begin = text.rfind('\n') + 1;
-    text = lines == 0 ? text.substr(0, begin) : text.substr(begin);
+    text = number > 0 ? text.substr(0, begin) : text.substr(begin);
   }
-  const Json line = ParseJson(text).value_or(Json());
+  return ParseJson(text).value_or(Json());
+}
+
+}  // namespace
+
+std::uint64_t StepsOfTrace(std::string_view text) {
+  const Json line = LineFromEnd(text, 0);
+  std::uint64_t steps = 0;
+  if (line.contains("end") && line["end"].contains("steps"))
+    FromJson(line["end"]["steps"], steps).IgnoreError();
+  return steps;
+}
+
+std::optional<TracedFailure> FailureOfTrace(std::string_view text) {
+  const Json line = LineFromEnd(text, 1);
   if (!line.is_object() || !line.contains("violation")) return std::nullopt;
   auto failure = ReadTracedFailure(line);
   return failure.ok() ? std::optional(*std::move(failure)) : std::nullopt;

@@ -27,7 +27,11 @@ std::string WritePage(const PageContents& contents) {
   std::string page(TakeUpTo("@TITLE@", rest));
   page += EscapedForMarkup(contents.title);
   page += TakeUpTo("@DATA@", rest);
-  page += absl::Base64Escape(Compress(PageData(contents), Compression::kGzip));
+  const auto compressor = NewCompressor(Compression::kGzip);
+  std::string bytes;
+  WritePageData(contents, [&](std::string_view text) { compressor->Add(text, bytes); });
+  compressor->Finish(bytes);
+  page += absl::Base64Escape(bytes);
   page += rest;
   return page;
 }

@@ -4,7 +4,10 @@
 #include <cstdint>
 #include <string_view>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "stampede/core/text/json.h"
+#include "stampede/core/text/json_writer.h"
 #include "stampede/replay/report/causal_past.h"
 #include "stampede/replay/report/named_in_text.h"
 #include "stampede/replay/report/report_recorder.h"
@@ -46,11 +49,18 @@ class ObjectWriter {
 
  private:
   static void Append(std::string& out, bool value) { out += value ? "true" : "false"; }
-  static void Append(std::string& out, std::int64_t value) { out += std::to_string(value); }
-  static void Append(std::string& out, const std::string& text) { out += JsonLine(Json(text)); }
-  static void Append(std::string& out, const Json& json) { out += JsonLine(json); }
+  static void Append(std::string& out, std::int64_t value) { absl::StrAppend(&out, value); }
+  static void Append(std::string& out, const std::vector<std::size_t>& numbers) {
+    absl::StrAppend(&out, "[", absl::StrJoin(numbers, ","), "]");
+  }
+  void Append(std::string& out, const std::string& text) {
+    strings_.Clear();
+    strings_.String(text);
+    out += strings_.text();
+  }
 
   std::string& out_;
+  stampede::internal::JsonTextWriter strings_;
   bool first_ = true;
 };
 
@@ -69,7 +79,7 @@ void AddSteps(const RecordedRun& run, std::string& out) {
   column("name", [](const Step& step) { return step.name; });
   column("because", [](const Step& step) { return Number(step.because); });
   column("message", [](const Step& step) { return std::int64_t{step.message}; });
-  column("marks", [](const Step& step) { return Json(step.marks); });
+  column("marks", [](const Step& step) { return step.marks; });
   column("crashed", [](const Step& step) { return step.crashed; });
   column("wrote", [](const Step& step) { return step.wrote; });
   column("text", [](const Step& step) { return step.text; });
@@ -260,22 +270,25 @@ void AddRun(const RecordedRun& run, std::uint64_t first_block, std::string& out)
   object.Add("healed", run.healed_after);
 }
 
-void AddBlocks(const RecordedRun& run, std::string& out) {
+void WriteBlocks(const RecordedRun& run, absl::FunctionRef<void(std::string_view)> write) {
+  std::string out;
   for (std::size_t i = 0; i < run.steps.size(); ++i) {
     const Step& step = run.steps[i];
     out += i % kStepsInBlock == 0 ? "[" : ",";
     if (step.detail.empty()) {
       out += R"({"now":0,"input":null,"effects":[],"log":[],"knows":[],"state":null})";
     } else {
-      out += "{" + step.detail + ",\"state\":" + step.state + "}";
+      absl::StrAppend(&out, "{", step.detail, ",\"state\":", step.state, "}");
     }
-    if ((i + 1) % kStepsInBlock == 0 || i + 1 == run.steps.size()) out += "]\n";
+    if ((i + 1) % kStepsInBlock != 0 && i + 1 != run.steps.size()) continue;
+    write(out += "]\n");
+    out.clear();
   }
 }
 
 }  // namespace
 
-std::string PageData(const PageContents& contents) {
+void WritePageData(const PageContents& contents, absl::FunctionRef<void(std::string_view)> write) {
   std::string out;
   {
     ObjectWriter page(out);
@@ -293,9 +306,8 @@ std::string PageData(const PageContents& contents) {
     page.Raw("history") += contents.history;
     page.Raw("hunt") += contents.hunt;
   }
-  out += '\n';
-  for (const RecordedRun& run : contents.runs) AddBlocks(run, out);
-  return out;
+  write(out += '\n');
+  for (const RecordedRun& run : contents.runs) WriteBlocks(run, write);
 }
 
 }  // namespace stampede::report

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "nlohmann/json_fwd.hpp"
 #include "stampede/replay/report/recorded_run.h"
 
@@ -18,8 +19,9 @@ struct PageContents {
   std::string hunt = "null";
 };
 
-// JSON Lines: the Page object, then one line for each block of step details.
-std::string PageData(const PageContents& contents);
+// JSON Lines: the Page object, then one line for each block of step details. They come in
+// pieces, because the text of a long run is many times as large as the compressed page.
+void WritePageData(const PageContents& contents, absl::FunctionRef<void(std::string_view)> write);
 
 }  // namespace stampede::report
 

@@ -32,38 +32,39 @@ void AddSource(const stampede::internal::RunSource& source, const stampede::inte
 
 }  // namespace
 
-// A long run is repeated, to keep details only for its end.
+// A long run keeps details only for its end, so the recorder must know its length.
 absl::StatusOr<ReportedRun> ReportOfSource(const stampede::internal::RunSource& source,
                                            std::uint64_t most, std::uint64_t known_steps) {
+  constexpr std::uint64_t kShortRun = 2'000;
   const absl::Status too_long =
       absl::OutOfRangeError("the run has more than " + std::to_string(most) + " steps");
   ReportedRun kept;
-  std::uint64_t details_from = 1;
-  std::uint64_t steps = 0;  // not known yet
+  std::uint64_t steps = known_steps != 0 ? known_steps : source.StoredSteps();
   for (bool is_first = true;; is_first = false) {
-    ReportRecorder recorder(details_from, steps);
+    if (steps <= kShortRun) steps = 0;
+    ReportRecorder recorder(steps >= kMostDetails + kStepsInBlock ? steps - kMostDetails + 1 : 1,
+                            steps);
     scenario::Scenario scenario;
     RunOutputs outputs;
     outputs.scenario = &scenario;
     outputs.history = &kept.history;
-    // The first pass stops early. A longer run is measured below and then recorded again.
-    constexpr std::uint64_t kShortRun = 2'000;
-    if (is_first) outputs.until_step = std::min(most, kShortRun) + 1;
+    // The first pass stops as soon as the run is longer than expected.
+    const std::uint64_t expected = std::min(most, std::max(steps, kShortRun));
+    if (is_first) outputs.until_step = expected + 1;
     outputs.observer = &recorder;
-    const auto made = source.MakeWhole(outputs);
+    auto made = source.MakeWhole(outputs);
     if (!made.ok()) return made.status();
     if (made->outcome.steps > most) return too_long;
-    if (is_first && made->outcome.steps >= outputs.until_step) {
+    if (is_first && made->outcome.steps > expected) {
       RunOutputs unobserved;
       if (most != kAnySteps) unobserved.until_step = most + 1;
-      steps = known_steps;
-      if (steps == 0) {
-        const auto whole = source.MakeWhole(unobserved);
-        if (!whole.ok()) return whole.status();
-        steps = whole->outcome.steps;
-      }
-      if (steps > most) return too_long;
-      if (steps >= kMostDetails + kStepsInBlock) details_from = steps - kMostDetails + 1;
+      made = source.MakeWhole(unobserved);
+      if (!made.ok()) return made.status();
+      if (made->outcome.steps > most) return too_long;
+    }
+    if (is_first && made->outcome.steps != steps &&
+        (steps != 0 || made->outcome.steps > expected)) {
+      steps = made->outcome.steps;
       continue;
     }
     kept.run = recorder.Take();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "stampede/core/text/json.h"
+#include "stampede/core/text/json_writer.h"
 #include "stampede/core/text/time_text.h"
 #include "stampede/core/values/visit.h"
 #include "stampede/replay/driver/step_text.h"
@@ -127,17 +128,24 @@ void ReportRecorder::AddDetails(const StepView& view, Step& step) {
   const std::string text = StepText(view).TraceLine();
   const std::vector<JsonSpan> line = PartsOfJson(text);
   const std::vector<JsonSpan> input = PartsOfJson(PartOfJson(line, "input"));
-  Json knows = Json::array();
+  stampede::internal::JsonTextWriter knows;
+  knows.BeginList();
   if (run() != nullptr) {
     for (const auto& [about, fact] : run()->checks().Describe()) {
-      if (!fact.empty()) knows.push_back({about, fact});
+      if (fact.empty()) continue;
+      knows.BeginList();
+      knows.String(about);
+      knows.String(fact);
+      knows.End();
     }
   }
+  knows.End();
   step.detail.append("\"now\":").append(PartOfJson(input, "now"));
   step.detail.append(",\"input\":").append(PartOfJson(input, "event"));
   step.detail.append(",\"effects\":").append(PartOfJson(line, "effects"));
   step.detail.append(",\"log\":").append(PartOfJson(line, "log", "[]"));
-  step.detail.append(",\"knows\":").append(JsonLine(knows));
+  step.detail.append(",\"knows\":").append(knows.text());
+  step.detail.shrink_to_fit();
 
   KnownState& known = states_[view.node];
   std::string state = StepText(view).State();
