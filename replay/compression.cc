@@ -120,7 +120,8 @@ absl::Status RefuseArchive(std::string_view bytes) {
 class GzipCompressor : public Compressor {
  public:
   GzipCompressor() {
-    const int result = deflateInit2(&stream_, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kGzipWindow,
+    constexpr int kLevel = 5;  // the default, 6, takes half as long again, and saves 4% of a page
+    const int result = deflateInit2(&stream_, kLevel, Z_DEFLATED, kGzipWindow,
                                     /*memLevel=*/8, Z_DEFAULT_STRATEGY);
     STAMPEDE_CHECK(result == Z_OK, "zlib has its tables");
   }
