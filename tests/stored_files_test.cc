@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "stampede/core/raft/raft.h"
+#include "stampede/core/vsr/vsr.h"
 #include "stampede/protocols/shipped.h"
 #include "stampede/replay/compression.h"
 #include "stampede/replay/recording.h"
