@@ -174,6 +174,12 @@ TEST(InvariantFunctions, EventuallyWaitsForTheTimersOfClients) {
   EXPECT_SURVIVES(Outbox, {.runs = 100});
 }
 
+TEST(InvariantFunctions, ASearchDoesNotClaimToCheckAnEventually) {
+  const auto report = Explore(*NewProtocolDriver<Outbox>(), *NewExplorer<Outbox>(),
+                              {.operations = 0, .budget = {.timer = 0}});
+  EXPECT_THAT(report.value().bounds.checked, testing::ElementsAre("assertions"));
+}
+
 TEST(Contract, ListsTheMembersThatWereFound) {
   std::map<std::string, bool> found;
   for (const internal::ListedClass& listed : NewProtocolDriver<WithPart>()->members()) {

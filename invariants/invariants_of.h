@@ -78,6 +78,7 @@ InvariantSet<P, Own...> BaseSetOf(const InvariantSet<P, Own...>*);
 template <class P, class Set>
 struct Completed {
   using Type = Set;
+  static constexpr bool kIsOwnClass = true;
 };
 template <class P, HasInvariantInfo... Own>
 struct Completed<P, InvariantSet<P, Own...>> {
@@ -99,7 +100,7 @@ inline constexpr bool kCovers<Set<Is...>, Other<P, Others...>> = ((IsShipped<Oth
 
 // Nothing can be added to a class that derives from a set.
 template <class P, class Set, class Base = decltype(BaseSetOf<P>(static_cast<Set*>(nullptr)))>
-using LosesChecks = std::bool_constant<std::is_same_v<typename Completed<P, Set>::Type, Set> &&
+using LosesChecks = std::bool_constant<Completed<P, Set>::kIsOwnClass &&
                                        !std::is_same_v<typename Completed<P, Base>::Type, Base>>;
 
 // All checks of P. Naming its own invariants removes none of the others.
@@ -109,7 +110,7 @@ struct ChecksOf : Completed<P, typename InvariantsOf<P>::Type> {
       !requires { requires !kCovers<typename InvariantsOf<P>::Type, typename P::Invariants>; },
       "InvariantsOf<P> replaces P::Invariants, so list all invariants in one of the two");
   static_assert(
-      !requires { requires LosesChecks<P, typename P::Invariants>::value; },
+      !requires { requires LosesChecks<P, typename InvariantsOf<P>::Type>::value; },
       "Invariants must be an alias of an InvariantSet, and not derive from one, or it would lack "
       "the checks of the workload and of Summarize");
 };

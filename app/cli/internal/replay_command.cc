@@ -410,10 +410,13 @@ absl::Status WriteFilesOf(const scenario::Scenario& failing, const NamedRun& run
   ReplayOutput recording(options, ArgumentsFor(run, options));
   if (auto status = recording.OpenTrace(source->protocol(), TraceNameOf(run)); !status.ok())
     return status;
-  const auto made = source->Make(recording.outputs());
+  RunOutputs outputs = recording.outputs();
+  outputs.until_step = RunOutputs().until_step;
+  const auto made = source->Make(outputs);
   if (!made.ok()) return made.status();
-  std::cout << "The files that were written hold that failing run.\n";
-  return recording.WriteFiles(*source, made->outcome);
+  absl::Status status = recording.WriteFiles(*source, made->outcome);
+  if (status.ok()) std::cout << "The files that were written hold that failing run.\n";
+  return status;
 }
 
 // If the run lacks its stored failure, prints what speaks against a fix, and adds it to `evidence`.

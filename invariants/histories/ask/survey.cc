@@ -37,12 +37,27 @@ bool ResemblesHistory(std::string_view text, const ReadOptions& options) {
     has_records = true;
     return absl::CancelledError();
   };
-  // The records may follow any number of other lines. Each try reads only enough lines for one.
-  constexpr std::size_t kBytesOfTry = 1024;
+  // A server's log may have a line that looks like an invocation or a note.
+  const auto take_end = [&has_records](const Record& record, PassedOver&) {
+    has_records = SameWord(record.type, "ok");
+    return has_records ? absl::CancelledError() : absl::OkStatus();
+  };
+  // Records may follow any number of other lines. Trying each line of a long log would be slow, so
+  // later ones are tried if they begin like a record, or to find a table within its title lines.
+  constexpr int kLinesOfWholeTries = 10, kLinesBetweenTries = 25;
+  constexpr std::size_t kBytesOfTry = 4096;
   std::string_view rest = text.substr(0, std::size_t{1} << 20);
-  while (!has_records && rest.find('\n') != rest.npos) {
+  for (int number = 0; !has_records && rest.find('\n') != rest.npos; ++number) {
     rest.remove_prefix(rest.find('\n') + 1);
-    ReadRecords(rest.substr(0, rest.find('\n', kBytesOfTry)), options, begin, take).IgnoreError();
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    if (number < kLinesOfWholeTries) {
+      ReadRecords(rest, options, begin, take).IgnoreError();
+    } else if (number % kLinesBetweenTries == 0) {
+      ReadRecords(rest.substr(0, rest.find('\n', kBytesOfTry)), options, begin, take_end)
+          .IgnoreError();
+    } else if (line.starts_with('{') || TellsOfOperation(line, /*whole=*/false)) {
+      ReadRecords(line, options, begin, take_end).IgnoreError();
+    }
   }
   return has_records || HasColumnsOfHistory(text);
 }

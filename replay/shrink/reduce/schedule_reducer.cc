@@ -590,7 +590,7 @@ class ScheduleReducer {
     const auto reset = [&](auto... fields) { ((schedule.*fields = empty.*fields), ...); };
     using S = scenario::Scenario;
     reset(&S::steps, &S::workload, &S::random, &S::latency_min, &S::latency_max, &S::disk_latency,
-          &S::connection_per_call, &S::bounds_on_leaders);
+          &S::connection_per_call, &S::bounds_on_leaders, &S::served);
     reset(&S::expect, &S::passes_without_defect, &S::text, &S::remark, &S::flexible, &S::finding,
           &S::stops_midway, &S::ends_exactly, &S::tries_ending, &S::is_strict);
     if (ending_.empty()) reset(&S::liveness_bound, &S::exam);
