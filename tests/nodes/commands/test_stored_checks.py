@@ -261,7 +261,7 @@ def test_a_guarantee_that_changes_the_run_is_kept_whatever_fails(tmp_path):
 
 
 PRIMARY = """
-import sys, stampede
+import stampede
 
 class Node(stampede.Node):
     def on_request(self, request):
@@ -270,8 +270,6 @@ class Node(stampede.Node):
         if request["type"] == "read":
             return self.env.reply(request, self.env.disk.get("value"))
         self.env.disk.put("value", request["value"])
-        if "fixed" in sys.argv:
-            self.env.disk.sync()
         self.env.reply(request)
 
 stampede.serve(Node, name="t", workload="register", faults=stampede.Faults(crashes=0),
@@ -281,8 +279,10 @@ stampede.serve(Node, name="t", workload="register", faults=stampede.Faults(crash
 
 def test_a_shrunk_finding_keeps_what_its_hunt_waived(tmp_path, node):
     (tmp_path / "node.py").write_text(PRIMARY)
-    project = Project(tmp_path, node(), "--waive=every-node-responds", "--seed=1")
-    assert "every-node-responds" in json.loads(project.test.read_text())["waives"]
+    words = "hunt", "--seed=1", "--jobs=1", "--waive=every-node-responds", "--out=found"
+    assert stampede(*words, node=node(), cwd=tmp_path)[0] == 1
+    [story] = tmp_path.glob("found/groups/*/story.json")
+    assert json.loads(story.read_text())["waives"] == ["every-node-responds"]
 
 
 def test_a_replay_that_fails_writes_a_trace_that_fails(tmp_path):
