@@ -41,7 +41,8 @@ bool Fits(const scenario::Quotation& quotation, const Violation& violation) {
 
 std::string Disagreement(const scenario::Expectation& expect, const ScenarioResult& result) {
   if (expect.progress && result.run.halted()) {
-    return "expected progress, but the run ended with work unfinished: the scenario disables the invariant that waits "
+    return "expected progress, but the run ended with work unfinished: the scenario disables the "
+           "invariant that waits "
            "for it";
   }
   const bool expects = !expect.violation.empty();

@@ -202,7 +202,8 @@ TEST(Verdicts, AnInvariantThatSawNoAnswerHasCheckedNothing) {
               Ends(4, "No operation got a response"));
   EXPECT_THAT(HuntFlawed("--set as_queue=true --disable commit-order"),
               Ends(4, "responses were not checked"));
-  EXPECT_THAT(HuntFlawed("--defect silent --set promises=false"), Ends(4, "Every run ended with work unfinished"));
+  EXPECT_THAT(HuntFlawed("--defect silent --set promises=false"),
+              Ends(4, "Every run ended with work unfinished"));
 }
 
 TEST(Verdicts, AHuntThatFinishedNoRunIsUndecided) {

@@ -149,7 +149,8 @@ TEST_P(OptionSwarmTest, EndsCleanOrIsRefusedWithACause) {
       EXPECT_THAT(ended.err, testing::MatchesRegex("stampede: [^\n]{20,}\n")) << line;
     } else if (ended.code == 4 && ended.out.find("Liveness is not checked") != std::string::npos) {
       // With timers that cannot work no client gets an answer, and the hunt names the timer.
-      EXPECT_THAT(ended.out, testing::ContainsRegex("No operation got a response|work unfinished")) << line;
+      EXPECT_THAT(ended.out, testing::ContainsRegex("No operation got a response|work unfinished"))
+          << line;
     } else {
       ++hunted;
       const std::size_t from = ended.out.find(ended.code == 1 ? "VIOLATION" : "\n");

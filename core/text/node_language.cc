@@ -20,7 +20,8 @@ std::string PlaceOfAnswer(const std::string& key) {
 std::string PlaceOfKey(std::string key) {
   if (NodesAreLibrary()) return PlaceOfAnswer(key);
   if (language_of_nodes == NodeLanguage::kPython) return "serve(" + key + "=...)";
-  if (language_of_nodes != NodeLanguage::kGo) return "`" + key + "` in the handshake or cluster file";
+  if (language_of_nodes != NodeLanguage::kGo)
+    return "`" + key + "` in the handshake or cluster file";
   key[0] = absl::ascii_toupper(static_cast<unsigned char>(key[0]));
   return "Protocol." + key;
 }

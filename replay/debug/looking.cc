@@ -85,7 +85,9 @@ std::string Debugger::ShowEnd() const {
   }
   std::string text = "The run ends after step " + std::to_string(outcome.steps) + ", ";
   switch (outcome.ending) {
-    case Ending::kHalted: text += "with work unfinished: the failures exceeded the protocol's fault model"; break;
+    case Ending::kHalted:
+      text += "with work unfinished: the failures exceeded the protocol's fault model";
+      break;
     case Ending::kStuck: text += "stuck: what it waits for never happens"; break;
     case Ending::kExcused: text += "with a failure that is not counted as a violation"; break;
     case Ending::kBrief: text += "as a safety-only run, which is not checked for liveness"; break;

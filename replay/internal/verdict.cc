@@ -217,8 +217,7 @@ Evidence EvidenceOf(const RunOutcome& outcome) {
          "protocol's fault model, or that part of liveness is not checked."});
   } else if (outcome.ending == Ending::kBrief) {
     evidence.caveats.push_back(
-        {kNothingFound, "brief runs",
-         "This run was checked for safety only, not for liveness."});
+        {kNothingFound, "brief runs", "This run was checked for safety only, not for liveness."});
   }
   return evidence;
 }

@@ -130,7 +130,8 @@ void Links::Accept() {
       return !one->is_established() && !one->dialed;
     };
     if (std::ranges::count_if(connections_, is_stranger) >= kMostStrangers)
-      Close(**std::ranges::find_if(connections_, is_stranger), "too many have not sent a handshake");
+      Close(**std::ranges::find_if(connections_, is_stranger),
+            "too many have not sent a handshake");
     const Shared connection = Add(std::move(socket));
     if (!awaits_callers_) QueueHello(*connection, facts_.cluster.behaviour);
     Begin(connection);

@@ -191,12 +191,12 @@ std::string ShowRunsMade(const HuntSummary& summary, const internal::Verdict& ve
   if (totals.halted > 0) {
     const bool has_disabled = HasCaveat(verdict.caveats, internal::CaveatKind::kLivenessDisabled);
     text += Counted(totals.halted, "run", "runs") +
-            " ended with work unfinished (not a violation): the failures exceeded the protocol's fault model" +
+            " ended with work unfinished (not a violation): the failures exceeded the protocol's "
+            "fault model" +
             (has_disabled ? ", or that part of liveness is not checked.\n" : ".\n");
   }
   if (totals.brief > 0 && summary.failing_runs() == 0) {
-    text +=
-        Counted(totals.brief, "run was", "runs were") + " checked for safety only.\n";
+    text += Counted(totals.brief, "run was", "runs were") + " checked for safety only.\n";
   }
   if (summary.was_interrupted()) text += "Interrupted.\n";
   return text;

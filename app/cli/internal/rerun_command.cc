@@ -249,7 +249,8 @@ void RepeatStories(const HuntSummary& summary, const RerunOptions& options,
     if (std::error_code unknown; is_trace && !std::filesystem::exists(file, unknown)) continue;
     const auto story = RepeatStory(file, options.children, context.protocols);
     if (!story.ok()) {
-      repeated.doubts.insert(OneLine(file) + " is outdated. " + std::string(story.status().message()));
+      repeated.doubts.insert(OneLine(file) + " is outdated. " +
+                             std::string(story.status().message()));
     } else if (story->fails) {
       repeated.stories.push_back(
           context.program.Typed("replay " + ShellWord(file) + (is_trace ? " --tolerant" : "")));

@@ -89,7 +89,8 @@ class HuntCaveats {
       caveat.advice.push_back(entry.text + (entry.is_known() ? " (allowed by --allow-known)" : ""));
     if (corpus.allows_known() && summary_.failing_runs() > 0) {
       caveat.advice.emplace_back(
-          "--allow-known suppresses no random run. --baseline suppresses old failures: see docs/ci.md.");
+          "--allow-known suppresses no random run. --baseline suppresses old failures: see "
+          "docs/ci.md.");
     }
   }
 
