@@ -106,7 +106,7 @@ def _unaudited() -> _world.Replacements:
 
 
 def _keep_logging() -> set[int]:
-    """Log files that are open stay so; returns their descriptors. Later ones go to the step's log."""
+    """Log files that are open stay so; returns their descriptors. Later ones go to findings."""
 
     def stop_rotation(handler: logging.Handler) -> None:
         vars(handler)["doRollover"] = lambda: None

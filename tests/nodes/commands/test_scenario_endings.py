@@ -254,4 +254,5 @@ def test_permanent_faults_of_disks_and_links_blame_no_correct_protocol(tmp_path)
         (tmp_path / f"{number}.json").write_text(json.dumps(scenario()))
     code, said = stampede("run", tmp_path, "--in-process")
     assert code == 0, said
-    assert 0 < said.count("The run ended with work unfinished") < files / 2  # most must still make progress
+    # Most must still make progress.
+    assert 0 < said.count("The run ended with work unfinished") < files / 2
