@@ -32,6 +32,7 @@
 #include "stampede/invariants/liveness.h"
 #include "stampede/replay/driver/protocol_driver.h"
 #include "stampede/replay/internal/scenario_run.h"
+#include "stampede/replay/same_finding.h"
 #include "stampede/replay/shrink/reduce/schedule_events.h"
 #include "stampede/replay/shrink/reduce/step_reducer.h"
 #include "stampede/replay/shrink/reduce/subsets.h"
