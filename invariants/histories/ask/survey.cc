@@ -50,7 +50,8 @@ bool ResemblesHistory(std::string_view text, const ReadOptions& options) {
   for (int number = 0; !has_records && rest.find('\n') != rest.npos; ++number) {
     rest.remove_prefix(rest.find('\n') + 1);
     const std::string_view line = rest.substr(0, rest.find('\n'));
-    if (number < kLinesOfWholeTries) {
+    // An array is read only as a whole.
+    if (number < kLinesOfWholeTries || line == "[" || line.starts_with("[{")) {
       ReadRecords(rest, options, begin, take).IgnoreError();
     } else if (number % kLinesBetweenTries == 0) {
       ReadRecords(rest.substr(0, rest.find('\n', kBytesOfTry)), options, begin, take_end)

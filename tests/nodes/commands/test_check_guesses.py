@@ -318,3 +318,15 @@ def test_neither_a_name_nor_a_banner_hides_a_history(tmp_path, name, banner, exp
     (tmp_path / name).write_text("starting client\n" * banner + history(5))
     code, said = stampede("check", tmp_path)
     assert code == expected and name in said, said
+
+
+@pytest.mark.parametrize("indent", [None, 1])
+def test_a_banner_does_not_hide_an_array_of_operations(tmp_path, indent):
+    reads = [
+        {"client": 0, "op": "read", "value": 5, "call": 2 * n, "return": 2 * n + 1}
+        for n in range(200)
+    ]
+    (tmp_path / "good.jsonl").write_text(lines_of((0, "invoke", "read"), (0, "ok", "read", None)))
+    (tmp_path / "bad.json").write_text("starting\n" * 12 + json.dumps(reads, indent=indent))
+    code, said = stampede("check", tmp_path)
+    assert code == 4 and "bad.json" in said, said
